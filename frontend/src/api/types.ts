@@ -444,6 +444,8 @@ export interface Alert {
   muted_until?: string;
   /** delivery state per notifier */
   notifications?: AlertNotification[];
+  /** of its finding, while that holds */
+  cause?: Cause;
 }
 
 /** AlertNotification is the delivery state of one alert to one notifier. */
@@ -522,6 +524,8 @@ export interface NotifierTest {
   ok: boolean;
   error?: string;
   took_ms: number;
+  /** a code for the error, if it is of a known type */
+  cause?: Cause;
 }
 
 /** GenerateClientRequest asks for a TypeScript client of an HTTP API or a SOAP service. */
@@ -733,6 +737,8 @@ export interface VerifiedBackup {
   sha256: string;
   /** a problem that left the file in place: service code is missing from it, or older files could not be deleted */
   warning?: string;
+  /** the file is on the same file system as that node's data directory */
+  local?: boolean;
 }
 
 /** RestoreTest is the result of restoring a backup into a temporary directory. */
@@ -1335,6 +1341,8 @@ export interface Part {
   /** file or host, without credentials */
   where?: string;
   error?: string;
+  /** a code for the error, if it is of a known type */
+  cause?: Cause;
 }
 
 /** AcceptedODB says what was given up for an ODB that was behind. */
@@ -1480,6 +1488,8 @@ export interface Connection {
   down_on?: string[];
   /** set while requests are held after a 429 response */
   throttled_until?: string;
+  /** a code for the error, if it is of a known type */
+  cause?: Cause;
 }
 
 /** Ping is the answer of the far side of a connection, or the lack of one. */
@@ -1490,6 +1500,8 @@ export interface Ping {
   state: string;
   took_ms: number;
   error?: string;
+  /** a code for the error, if it is of a known type */
+  cause?: Cause;
 }
 
 /** Event says that something changed; look at the object itself for the truth. */
@@ -2832,6 +2844,8 @@ export interface Message {
   attempts?: number;
   /** attempts, oldest first, if there are several; a long history omits the oldest */
   history?: MessageAttempt[];
+  /** a code for the error, if a connection has caused it; the parameter connection names it */
+  diagnosis?: Cause;
 }
 
 /** Phase is a part of the time that a message took. */
@@ -3141,6 +3155,8 @@ export interface VerificationCheck {
   name: string;
   ok: boolean;
   error?: string;
+  /** a code for the error, if it is of a known type */
+  cause?: Cause;
 }
 
 /** ConnectionTest is the result of testing a connection on one node. */
@@ -3154,6 +3170,8 @@ export interface ConnectionTest {
   error?: string;
   /** what the test did not verify */
   note?: string;
+  /** a code for the error, if it is of a known type */
+  cause?: Cause;
 }
 
 /** CopyODB asks for the ODB to be moved to another database. */
@@ -3454,6 +3472,8 @@ export interface Problem {
   enrollment?: Enrollment;
   /** after a renewal that failed temporarily, the grant for the next attempt, if it has changed */
   grant?: string;
+  /** a code for the detail, if the desktop app cannot reach the cluster */
+  diagnosis?: Cause;
 }
 
 /** FileProgress is a file that a channel is processing in batches. */
@@ -4605,8 +4625,8 @@ export interface WorkflowOutcome {
   code?: string;
   /** why it failed or changed nothing, or what remains to do */
   detail?: string;
-  /** what the action repeats, skips or leaves as it is; also with dry_run */
-  warnings?: string[];
+  /** what the action repeats, skips or leaves as it is, one item per line; also with dry_run */
+  warning?: string;
 }
 
 /** DescribeWSDLRequest gives a WSDL either as files or as the soap settings of a connection. */
@@ -4841,6 +4861,8 @@ export interface Cluster {
   sign_in_ended?: string;
   /** the last known state; absent if none was ever read */
   status?: Known;
+  /** a code for why */
+  cause?: Cause;
 }
 
 /** Known is what a cluster last said of itself. */
@@ -4866,6 +4888,8 @@ export interface Address {
   why?: string;
   /** fingerprint of an unexpected CA presented at this address; nothing was sent to that server */
   authority?: string;
+  /** a code for why */
+  cause?: Cause;
 }
 
 /** SignIn signs in by account and password, or by token. */
@@ -5385,6 +5409,8 @@ export interface Shown {
   matches: boolean;
   /** description of the problem */
   why?: string;
+  /** a code for why */
+  cause?: Cause;
 }
 
 /** ClusterFile is the list of clusters as a file: import and export. It has no secret. */
@@ -6127,6 +6153,8 @@ export interface IntegrationRejectedRecord {
   keys?: Record<string, string[]>;
   /** targets that have received it, and that a resend skips */
   delivered?: string[];
+  /** a code for the reason, if it is of a known type */
+  cause?: Cause;
 }
 
 /** RejectedRecords is a page of rejected records, newest first. */
@@ -6243,6 +6271,8 @@ export interface TodoRecord {
   file?: string;
   line: number;
   reason: string;
+  /** a code for the reason, if it is of a known type */
+  cause?: Cause;
 }
 
 /** TodoInput is an input that lacks expected fields. */
@@ -6530,6 +6560,64 @@ export const CauseCode = {
   ODBBehind: "odb_behind",
   ReplicaMerged: "replica_merged",
   RunsParked: "runs_parked",
+  ODBNoQuorum: "odb_no_quorum",
+  ODBReadOnly: "odb_read_only",
+  ODBDamaged: "odb_damaged",
+  ReplicaDiffers: "replica_differs",
+  ReplicaStopped: "replica_stopped",
+  NodeNeverStarted: "node_never_started",
+  JobWaiting: "job_waiting",
+  NoScheduler: "no_scheduler",
+  FieldsMissing: "fields_missing",
+  RestoreTestFailed: "restore_test_failed",
+  RestoreTestNoRoom: "restore_test_no_room",
+  BackupWarning: "backup_warning",
+  ErrorWithheld: "error_withheld",
+  AddressBlocked: "address_blocked",
+  AddressReserved: "address_reserved",
+  HostNotFound: "host_not_found",
+  DNSFailed: "dns_failed",
+  HostUnreachable: "host_unreachable",
+  ConnectionRefused: "connection_refused",
+  ConnectionLost: "connection_lost",
+  NoResponse: "no_response",
+  TLSNotOffered: "tls_not_offered",
+  TLSUntrusted: "tls_untrusted",
+  TLSWrongHost: "tls_wrong_host",
+  TLSExpired: "tls_expired",
+  TLSFailed: "tls_failed",
+  HostKeyChanged: "host_key_changed",
+  CredentialsRejected: "credentials_rejected",
+  LoginFailed: "login_failed",
+  PermissionDenied: "permission_denied",
+  ProxyUnreachable: "proxy_unreachable",
+  ProxyLogin: "proxy_login",
+  ProxyRejected: "proxy_rejected",
+  ServerError: "server_error",
+  RequestRejected: "request_rejected",
+  DiskFull: "disk_full",
+  DatabaseMissing: "database_missing",
+  DatabaseUnavailable: "database_unavailable",
+  TableMissing: "table_missing",
+  ColumnMissing: "column_missing",
+  DuplicateKey: "duplicate_key",
+  ReferenceMissing: "reference_missing",
+  NullRejected: "null_rejected",
+  CheckFailed: "check_failed",
+  NodeNotListening: "node_not_listening",
+  NotControlPort: "not_control_port",
+  OtherCluster: "other_cluster",
+  ValueRequired: "value_required",
+  NotNumber: "not_number",
+  NotInteger: "not_integer",
+  NotDate: "not_date",
+  NotBoolean: "not_boolean",
+  NotListed: "not_listed",
+  TooLong: "too_long",
+  TooPrecise: "too_precise",
+  OutOfRange: "out_of_range",
+  LookupEmpty: "lookup_empty",
+  FieldCount: "field_count",
 } as const;
 /** Code holds the stable codes of problems, for programs. */
 export const Code = {
@@ -6565,6 +6653,7 @@ export const Code = {
 /** Text holds the texts that clients recognize. */
 export const Text = {
   ServiceFailed: "the service failed",
+  ServiceLog: "service log",
   JobsFailed: "jobs: the last run failed for ",
   CommandFailed: "error:",
   ConfigChanged: "configuration changed",
