@@ -9,9 +9,9 @@ import (
 
 // BackupSpec schedules backups of the cluster to a file connection.
 type BackupSpec struct {
-	Connection  string `json:"connection" title:"Connection" help:"The outgoing connection that stores the files: a folder, SFTP, FTP, SMB or S3. It must allow listing, reading, writing and deleting." ref:"outgoing" required:"true" class:"site"`
+	Connection  string `json:"connection" title:"Connection" help:"The outgoing connection that stores the files: a folder, SFTP, FTP, SMB or S3. It must allow listing, reading, writing and deleting." ref:"outgoing" required:"true" types:"@files" class:"site"`
 	Path        string `json:"path" title:"Folder" help:"Folder for the files, relative to the connection's folder. It is created if necessary." example:"signalbox/nightly" class:"site"`
-	Cron        string `json:"cron" title:"Cron" help:"When to back up: a cron expression, or a shortcut such as @daily." default:"0 3 * * *" class:"site"`
+	Cron        string `json:"cron" title:"Cron" help:"When to back up: a cron expression, or a shortcut such as @daily." default:"0 3 * * *" advanced:"true" class:"site"`
 	Zone        string `json:"zone" title:"Time zone" help:"IANA time zone name." default:"UTC" example:"Europe/Warsaw" class:"site"`
 	Keep        int    `json:"keep" title:"Backups to retain" help:"Older files of this schedule are deleted after a new one has been verified." default:"14" min:"1" max:"1000" class:"site"`
 	Passphrase  Secret `json:"passphrase" title:"Passphrase" help:"Encrypts the files; at least 12 characters. Store a copy outside the cluster, because a backup cannot be restored without it." required:"true" class:"site"`

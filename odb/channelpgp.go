@@ -2,8 +2,8 @@ package odb
 
 // PGPRules say which OpenPGP protection a file channel requires.
 type PGPRules struct {
-	Decrypt []string `json:"decrypt" title:"Decrypt with" help:"Security definitions of type pgp with your private keys. Each file must be encrypted for one of them." ref:"security" class:"portable"`
-	Verify  []string `json:"verify" title:"Require a signature by" help:"Security definitions of type pgp with the sender's public keys. Each file must contain a valid signature by one of them. If empty, the sender is not checked." ref:"security" class:"portable"`
+	Decrypt []string `json:"decrypt" title:"Decrypt with" help:"Security definitions of type pgp with your private keys. Each file must be encrypted for one of them." ref:"security" types:"pgp" class:"portable"`
+	Verify  []string `json:"verify" title:"Require a signature by" help:"Security definitions of type pgp with the sender's public keys. Each file must contain a valid signature by one of them. If empty, the sender is not checked." ref:"security" types:"pgp" class:"portable"`
 }
 
 // Enabled reports whether the channel's files are OpenPGP messages.

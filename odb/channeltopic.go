@@ -15,7 +15,7 @@ type TopicSource struct {
 	MaxBytes    Size     `json:"max_bytes" title:"Max backlog size" help:"Total size of the undelivered messages, including about 300 bytes of metadata each. At the limit, publishers are rejected; nothing is dropped." default:"2GiB" advanced:"true" class:"portable"`
 	Deduplicate Duration `json:"deduplicate" title:"Deduplication window" help:"A message is ignored if one with the same id or Idempotency-Key was accepted within this period. A topic uses the longest window of its subscriptions. 0s disables deduplication." default:"24h" advanced:"true" class:"portable"`
 	Partitions  int      `json:"partitions" title:"Partitions" help:"How many nodes can process the backlog at the same time. Messages with the same key stay in order, also when this number changes." default:"1" min:"1" max:"32" advanced:"true" class:"portable"`
-	PushTo      string   `json:"push_to" title:"Push to" help:"The HTTP connection to which the service zato.pubsub.push posts each message." ref:"outgoing" advanced:"true" class:"portable"`
+	PushTo      string   `json:"push_to" title:"Push to" help:"The HTTP connection to which the service zato.pubsub.push posts each message." ref:"outgoing" advanced:"true" types:"http" class:"portable"`
 }
 
 // Queued reports whether the channel's messages are stored in the ODB before they are processed.

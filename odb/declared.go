@@ -35,6 +35,7 @@ func withProtocols(t reflect.Type, fields []Field, protocols []protocol.Protocol
 			shared := sourceSettings
 			if p.Readings {
 				shared = append(slices.Clip(shared), "readings")
+				hideBodyFormats(fields, p.Type)
 			}
 			fields = withChoice(t, fields, own, shared)
 		}

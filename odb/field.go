@@ -40,9 +40,11 @@ const (
 // Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same
 // object with which a merge treats it as one value.
 //
-// Three tags affect only forms, through [Schema]: `advanced` folds the field; `show`
+// Some tags affect only forms, through [Schema]: `advanced` folds the field; `show`
 // ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and
 // may name a field of an enclosing object; `oneof` titles a choice among the fields that share it.
+// `rank` sorts a field from 1 to 9, where required fields have 2 and others 5; `beside` names the
+// field whose row it shares; `types` limits what is offered for a `ref` (see suitableTypes).
 type Field struct {
 	Name      string    `json:"name"`
 	Title     string    `json:"title"`
@@ -77,6 +79,9 @@ type Field struct {
 	literal     bool
 	advanced    bool
 	show, oneOf string
+	rank        *int64
+	beside      string
+	refTypes    string
 }
 
 // Fields describes the fields of a spec, in the order of its declaration. They
@@ -169,6 +174,7 @@ func (f *Field) readTags(tag reflect.StructTag) {
 	f.literal = tag.Get("literal") == "true"
 	f.Credentials = tag.Get("credentials") == "true"
 	f.advanced, f.show, f.oneOf = tag.Get("advanced") == "true", tag.Get("show"), tag.Get("oneof")
+	f.rank, f.beside, f.refTypes = bound(tag.Get("rank")), tag.Get("beside"), tag.Get("types")
 	f.Min, f.Max = bound(tag.Get("min")), bound(tag.Get("max"))
 	if enum := tag.Get("enum"); enum != "" {
 		f.Enum = strings.Split(enum, ",")
@@ -177,7 +183,7 @@ func (f *Field) readTags(tag reflect.StructTag) {
 		f.WhenField, f.WhenIn = field, strings.FieldsFunc(values, func(r rune) bool { return r == ',' })
 	}
 	if f.Item != nil {
-		f.Item.Ref, f.Item.Enum = f.Ref, f.Enum
+		f.Item.Ref, f.Item.Enum, f.Item.refTypes = f.Ref, f.Enum, f.refTypes
 	}
 }
 

@@ -26,7 +26,7 @@ type IdentitySpec struct {
 	ConsoleURLs  []string `json:"console_urls" title:"Web console addresses" help:"The addresses at which users open the web console. Register each one at the provider as a redirect URI, followed by /oidc/callback. The desktop app and the CLI use http://127.0.0.1:28183/oidc/callback instead." when:"type=oidc" example:"https://node1.example.com:8183" class:"site"`
 	Allow        []string `json:"allow" title:"Allowed networks" help:"The provider and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=oidc" class:"site"`
 
-	Connection string `json:"connection" title:"Connection" help:"An outgoing connection of type ldap. Services can use it too, so its account should only be allowed to read." when:"type=ldap" ref:"outgoing" required:"true" class:"site"`
+	Connection string `json:"connection" title:"Connection" help:"An outgoing connection of type ldap. Services can use it too, so its account should only be allowed to read." when:"type=ldap" ref:"outgoing" required:"true" types:"ldap" class:"site"`
 	GroupBase  string `json:"group_base" title:"Group base DN" help:"Where groups are searched. Defaults to the connection's base DN. Required unless every group in roles is a full DN." when:"type=ldap" example:"ou=groups,dc=example,dc=com" class:"site"`
 
 	Roles   map[string]string `json:"roles" title:"Roles" help:"Maps groups to viewer, support, operator, developer or admin. A user gets the highest role of their groups, and no access without one." class:"site"`

@@ -19,9 +19,9 @@ type NotifierSpec struct {
 	Type    string `json:"type" title:"Type" help:"mail: send a mail through an SMTP connection; webhook: post JSON to a URL; service: call a service." enum:"mail,webhook,service" default:"mail" class:"site"`
 	Enabled bool   `json:"enabled" title:"Enabled" help:"A disabled notifier receives no alerts, but can still be tested." default:"true" class:"site"`
 
-	Connection string   `json:"connection" title:"Connection" help:"The outgoing connection of type smtp that sends the mail." ref:"outgoing" when:"type=mail" required:"true" class:"site"`
+	Connection string   `json:"connection" title:"Connection" help:"The SMTP connection that sends the mail." ref:"outgoing" when:"type=mail" required:"true" types:"smtp" class:"site"`
 	To         []string `json:"to" title:"Recipients" help:"Mail addresses, optionally with names." when:"type=mail" required:"true" example:"ops@example.com" class:"site"`
-	From       string   `json:"from" title:"Sender" help:"Sender address. Defaults to smtp.from of the connection." when:"type=mail" example:"Signalbox <signalbox@example.com>" advanced:"true" class:"site"`
+	From       string   `json:"from" title:"Sender" help:"Sender address. Required unless the connection has a sender." when:"type=mail" example:"Signalbox <signalbox@example.com>" rank:"3" class:"site"`
 
 	URL     Secret            `json:"url" title:"URL" help:"The http or https URL that receives the POST requests. It is treated as a secret, because webhook URLs usually contain a token." when:"type=webhook" required:"true" class:"site"`
 	Format  string            `json:"format" title:"Format" help:"json: the notification as a JSON object; slack: a message for a Slack incoming webhook; teams: an Adaptive Card for a Microsoft Teams workflow." enum:"json,slack,teams" default:"json" when:"type=webhook" class:"site"`

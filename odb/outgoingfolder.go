@@ -7,7 +7,7 @@ import (
 
 // FolderRules are what an outgoing connection of type folder leads to.
 type FolderRules struct {
-	Root string `json:"root" title:"Folder" help:"A relative path is resolved under the node's files directory (DIR/files) and created if missing. An absolute path must be one of the node's file_roots, or inside one." default:"." example:"/srv/orders" class:"site"`
+	Root string `json:"root" title:"Folder" help:"A relative path is resolved under the node's files directory (DIR/files) and created if missing. An absolute path must be one of the node's file_roots, or inside one." default:"." example:"/srv/orders" rank:"2" class:"site"`
 }
 
 // Validate implements [Spec].

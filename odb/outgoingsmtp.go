@@ -7,8 +7,8 @@ import (
 
 // SMTPConnection holds the settings of an outgoing connection of type smtp.
 type SMTPConnection struct {
-	From       string `json:"from" title:"Sender" help:"Default sender address, optionally with a name. If empty, every message must name its sender." example:"Orders <orders@example.com>" class:"site"`
-	Auth       string `json:"auth" title:"Authentication" help:"auto: XOAUTH2 if security is set, otherwise PLAIN or LOGIN as the server offers, and none without a user name; any other value selects that mechanism." enum:"auto,plain,login,xoauth2,none" default:"auto" class:"site"`
+	From       string `json:"from" title:"Sender" help:"Default sender address, optionally with a name. If empty, every message must name its sender." example:"Orders <orders@example.com>" rank:"2" class:"site"`
+	Auth       string `json:"auth" title:"Authentication" help:"auto: XOAUTH2 if security is set, otherwise PLAIN or LOGIN as the server offers, and none without a user name; any other value selects that mechanism." enum:"auto,plain,login,xoauth2,none" default:"auto" advanced:"true" class:"site"`
 	Hello      string `json:"hello" title:"EHLO name" help:"Host name that the node announces to the server. By default, the node's IP address on the connection." example:"signalbox.example.com" advanced:"true" class:"site"`
 	MaxMessage Size   `json:"max_message" title:"Max message size" help:"A larger message is rejected before it is sent. Encoding adds about 37% to the size of attachments." default:"25MiB" advanced:"true" class:"portable"`
 }

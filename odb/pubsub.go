@@ -9,7 +9,7 @@ import (
 // PubSubSpec is a client of the publish/subscribe API: its permissions and the topics that it pulls.
 type PubSubSpec struct {
 	Enabled     bool     `json:"enabled" title:"Enabled" help:"A disabled client has no access. Its subscriptions keep storing messages." default:"true" class:"site"`
-	Security    string   `json:"security" title:"Credential" help:"The HTTP Basic credential that identifies the client. If empty, only services can read its messages." ref:"security" class:"portable"`
+	Security    string   `json:"security" title:"Credential" help:"The HTTP Basic credential that identifies the client. If empty, only services can read its messages." ref:"security" types:"basic" class:"portable"`
 	Publish     []string `json:"publish" title:"May publish to" help:"Patterns of topics, ignoring case. * matches within a segment, and ** across segments. Dots and slashes separate segments." example:"orders.*" class:"portable"`
 	Subscribe   []string `json:"subscribe" title:"May subscribe to" help:"Patterns of the topics that the client may subscribe itself to." example:"orders.**" class:"portable"`
 	Topics      []string `json:"topics" title:"Subscriptions" help:"Topics whose messages are stored until the client pulls them. They need no matching pattern." example:"orders.new" literal:"true" class:"portable"`

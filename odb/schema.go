@@ -12,7 +12,7 @@ import (
 // values under which a field applies), `x-secret`, `x-secret-names` (which names of a
 // map, in lower case, stand for secrets), `x-type` (duration, size, json),
 // `x-variable` (the field, or each value of a map, also accepts {"var": NAME}),
-// `x-advanced`, `x-show` and `x-one-of` (the form tags of [Field]) and
+// `x-advanced`, `x-show`, `x-one-of`, `x-rank`, `x-beside` and `x-ref-types` (the form tags of [Field]) and
 // `x-order` (the order of declaration), from which forms are made. It describes
 // what [Encode] writes for a spec without bindings; [Decode] forgives a little more, and Validate knows more
 // than a schema can say.
@@ -113,6 +113,8 @@ func fieldSchema(f Field) map[string]any {
 	set("x-required", true, f.Required && f.WhenField != "")
 	set("x-advanced", true, f.advanced)
 	set("x-one-of", f.oneOf, f.oneOf != "")
+	set("x-rank", f.rank, f.rank != nil)
+	set("x-beside", f.beside, f.beside != "")
 	if field, values, ok := strings.Cut(f.show, "="); ok {
 		field, not := strings.CutSuffix(field, "!")
 		s["x-show"] = map[string]any{"field": field, "in": strings.Split(values, ","), "not": not}
@@ -120,6 +122,7 @@ func fieldSchema(f Field) map[string]any {
 	if f.Type != TypeList {
 		set("enum", f.Enum, f.Enum != nil)
 		set("x-ref", f.Ref, f.Ref != "")
+		set("x-ref-types", suitableTypes(f.refTypes), f.refTypes != "")
 	}
 	if f.WhenField != "" {
 		when := map[string]any{"field": f.WhenField, "in": f.WhenIn}

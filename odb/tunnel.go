@@ -12,7 +12,7 @@ import (
 // TunnelSpec forwards a port of an SSH server, the relay, to the control port of one node.
 type TunnelSpec struct {
 	Host          string   `json:"host" title:"Host" help:"Host name or address of the relay, an OpenSSH server." required:"true" example:"relay.example.com" class:"site"`
-	Port          int      `json:"port" title:"Port" help:"The relay's SSH port." default:"22" min:"1" max:"65535" class:"site"`
+	Port          int      `json:"port" title:"Port" help:"The relay's SSH port." default:"22" min:"1" max:"65535" beside:"host" class:"site"`
 	Username      string   `json:"username" title:"User" help:"The cluster's account on the relay." required:"true" class:"site"`
 	PrivateKey    Secret   `json:"private_key" title:"Private key" help:"The account's private key, in OpenSSH or PEM format and without a passphrase. It is encrypted at rest." required:"true" class:"site"`
 	HostKey       string   `json:"host_key" title:"Host key fingerprints" help:"SHA256 fingerprints of the relay's accepted host keys, separated by commas. Any other key is rejected." required:"true" example:"SHA256:4k1…" class:"site"`
