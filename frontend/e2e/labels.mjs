@@ -1,5 +1,7 @@
 // Forms show labels instead of stored values, help for the selected type, and German texts.
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:net'
 
 export default async function labels({ page, step, at, field, button, look, api, row }) {
   const choose = async (pointer, name) => {
@@ -18,6 +20,41 @@ export default async function labels({ page, step, at, field, button, look, api,
     await page.getByText('The user name to log in with.').waitFor()
     assert.doesNotMatch(await page.locator('.definition-form').innerText(), /sqlite|ldap|s3/i)
     await button('Cancel').click()
+  })
+  await step('a mail notifier gets its connection in a dialog, which tests it, and a missing sender is reported', async () => {
+    const dialog = page.getByRole('dialog')
+    const input = (pointer) => dialog.locator(`[data-input="${pointer}"]`)
+    const closed = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1').unref()
+    await once(closed, 'listening')
+    await api('definitions/outgoing', { method: 'POST', body: { name: 'l.folder', spec: { type: 'folder' } } })
+    await at('/new/notifier')
+    await page.locator('#name').fill('l.ops')
+    await field('/connection').fill('l.folder')
+    await page.getByText('has the wrong type').waitFor()
+    await button('Create new: Connection').click()
+    await input('/host').fill('127.0.0.1')
+    await input('/port').fill(String(closed.address().port))
+    assert.equal(await dialog.getByLabel('Name', { exact: true }).inputValue(), 'l.ops-smtp')
+    const order = await dialog.locator('[data-input]').evaluateAll((all) => all.map((one) => one.dataset.input))
+    assert.deepEqual(order.slice(0, 4), ['/type', '/host', '/port', '/smtp/from'])
+    await look('form-dialog')
+    await button('Test and save').click()
+    await button('Save anyway').waitFor()
+    assert.equal((await api('definitions/outgoing/l.ops-smtp')).status, 404)
+    await look('form-dialog-failed')
+    await button('Save anyway').click()
+    await dialog.waitFor({ state: 'detached' })
+    closed.close()
+    assert.deepEqual([await page.locator('#name').inputValue(), await field('/connection').inputValue()], ['l.ops', 'l.ops-smtp'])
+    await page.locator('[data-pointer="/to"]').getByRole('button', { name: 'Add' }).click()
+    await field('/to/0').fill('ops@example.com')
+    await button('Review and save').click()
+    await dialog.getByText(/has no sender/).waitFor()
+    await page.keyboard.press('Escape')
+    await page.locator('[data-pointer="/from"] .field-warning').waitFor()
+    await look('form-notifier')
+    await button('Cancel').click()
+    for (const name of ['l.folder', 'l.ops-smtp']) assert.equal((await api(`definitions/outgoing/${name}`, { method: 'DELETE', headers: { 'If-Match': '"1"' } })).status, 200)
   })
   await step('a German label stores the same value', async () => {
     await at('/new/cache')

@@ -198,18 +198,17 @@ async function listOfRecords({ page, step, start, upload, part, append, select, 
 const order = (id) => `{"id": "${id}", "placed": "23.11.2026", "buyer": {"name": "Ada", "no": 12345678901234567890},
   "items": [{"sku": "A", "price": "1.249,50"}, {"sku": "B", "price": 2.5}]}`
 
-async function pagesWithLookup({ page, step, look, start, append, fill, field, select, counts, create, button, dialog, post, rows, remote }) {
+async function pagesWithLookup({ page, step, look, start, append, fill, select, counts, create, button, dialog, post, rows, remote }) {
   await step('a connection is set up midway, and the pages of its API are looked up in a table', async () => {
     await start('Copy from an API to a table', 'items')
     await fill('Path below the URL', '/items')
     await select('Paging', 'Page number')
-    await page.getByRole('link', { name: 'Set up another connection' }).click()
-    await fill('Name', 'catalog')
-    await field('/url').fill(remote)
-    await page.locator('[data-pointer="/allow"]').getByRole('button', { name: /^Add/ }).click()
-    await page.locator('[data-pointer="/allow"] input').fill('127.0.0.1')
-    await button('Review and save').click()
-    await dialog.getByRole('button', { name: 'Save', exact: true }).click()
+    await button('Set up another connection').click()
+    await dialog.getByLabel('Name', { exact: true }).fill('catalog')
+    await dialog.locator('[data-input="/url"]').fill(remote)
+    await dialog.locator('[data-pointer="/allow"]').getByRole('button', { name: /^Add/ }).click()
+    await dialog.locator('[data-pointer="/allow"] input').fill('127.0.0.1')
+    await button('Test and save').click()
     await button('Fetch sample').click()
     await counts(3, 3, 0, 0)
     await look('builder-request')

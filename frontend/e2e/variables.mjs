@@ -92,7 +92,7 @@ async function bind({ page, step, at, dialog, box, use, pick, save, spec, create
     await pick('v_network')
     await use('/headers')
     await pick('v_limit')
-    assert.equal(await box('/type').getByText('Use a variable').count(), 0)
+    assert.equal(await box('/type').getByRole('button', { name: 'Use a variable' }).count(), 0)
     await look('variable-bound')
     await save(() => dialog.getByText('{var: v_erp_url}').waitFor())
     assert.deepEqual(await spec('outgoing/v.erp'), bound)

@@ -5,11 +5,13 @@ import './theme/app.css'
 import './theme/blocks.css'
 import { MantineProvider } from '@mantine/core'
 import { MutationCache, QueryCache, QueryClient, QueryClientProvider } from '@tanstack/react-query'
+import { lazy } from 'react'
 import { createRoot } from 'react-dom/client'
 import * as z from 'zod/mini'
 import { ApiError } from './api/http'
 import { App } from './frame/App'
 import { removeUnsafeDrafts } from './screens/definitions/draft'
+import { CreationDialog } from './shared/form/creation'
 import { theme } from './theme/theme'
 
 // Checks without generated code: the content security policy allows no eval.
@@ -37,12 +39,14 @@ const queries: QueryClient = new QueryClient({
   },
 })
 
+const NewDialog = lazy(() => import('./screens/definitions/NewDialog'))
+
 const root = document.getElementById('root')
 if (!root) throw new Error('the page has no root')
 createRoot(root).render(
   <MantineProvider theme={theme} defaultColorScheme="auto">
     <QueryClientProvider client={queries}>
-      <App />
+      <CreationDialog value={NewDialog}><App /></CreationDialog>
     </QueryClientProvider>
   </MantineProvider>,
 )

@@ -30,8 +30,13 @@ export function useConnectionTest({ cluster, fields, name, spec, onFaults }: Dra
     onFaults(faults)
     if (faults.length === 0) test.mutate(spec)
   }
+  /** Tests a valid draft, and continues if it passes or the cluster's release cannot test drafts. */
+  const runThen = (next: () => void) => test.mutate(spec, {
+    onSuccess: ({ ok }) => { if (ok) next() },
+    onError: (error) => { if (problemOf(error).status === 404) next() },
+  })
   const current = same(test.variables, spec)
-  return { run, isPending: test.isPending, result: current ? test.data : undefined, error: current ? test.error : null }
+  return { run, runThen, isPending: test.isPending, result: current ? test.data : undefined, error: current ? test.error : null }
 }
 
 export function TestResult({ test: { result, error } }: { test: ReturnType<typeof useConnectionTest> }) {

@@ -10,7 +10,6 @@ import { may, sees, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
 import { useDeleteWarnings, useSaveWarnings } from '../../shared/form/useWarnings'
 import { Warnings } from '../../shared/changes/Warnings'
-import { recommended } from '../../shared/connections/recommended'
 import { type Field, fieldsOfKind } from '../../shared/form/model'
 import { TestNotifier } from '../../shared/health/TestNotifier'
 import { useActions } from '../../shared/router/actions'
@@ -28,10 +27,11 @@ import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { countedKind } from './aids'
 import { remove } from './Bulk'
-import { errandOf, forgetDraft, presetOf, readDraft } from './draft'
+import { forgetDraft, presetOf, readDraft } from './draft'
 import { Editor } from './Editor'
 import { FromCode } from './FromCode'
 import { DefinitionHistory } from './History'
+import { initialSpec } from './initial'
 import { CodeUses, StopsOf } from './Stops'
 import { TestCredential } from './TestCredential'
 import { TestSignIn } from './TestSignIn'
@@ -231,10 +231,10 @@ function WhereUsed({ cluster, definition }: { cluster: Cluster; definition: Defi
 
 export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster; kind: Kind; query: Record<string, string>; view: 'form' | 'yaml' }) {
   const fields: Field[] = useMemo(() => fieldsOfKind({ name: kind.name, schema: kind.schema }), [kind.name, kind.schema])
-  const { from = '', draft = '', preset = '', tab: _, ...rest } = query
+  const { from = '', draft = '', preset = '' } = query
   const source = useDefinition(cluster.id, kind.name, from, from !== '')
   const kept = useMemo(() => (draft === '' ? null : readDraft(cluster.id, kind.name, draft)), [cluster.id, kind.name, draft])
-  const parts = { cluster, kind, fields, view, errand: useMemo(() => errandOf(cluster.id, rest), [cluster.id, rest.for, rest.name, rest.at]) }
+  const parts = { cluster, kind, fields, view }
   const other = view === 'form' ? 'yaml' : 'form'
   return (
     <div className="page">
@@ -249,7 +249,7 @@ export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster
             ? <Editor {...parts} start={{ name: draft, spec: kept.spec }} />
             : kind.fixed && view === 'form'
               ? <FromCode cluster={cluster} />
-              : <Editor key={preset} {...parts} start={presetOf(preset, recommended([kind]))} />}
+              : <Editor key={preset} {...parts} start={presetOf(preset, initialSpec(kind))} />}
     </div>
   )
 }

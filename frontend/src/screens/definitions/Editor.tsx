@@ -9,6 +9,7 @@ import { withTcpPreset } from '../../shared/connections/tcpPreset'
 import { type Fault, place, shownPointers } from '../../shared/form/check'
 import { type FormContext, FormParts } from '../../shared/form/context'
 import { Fields } from '../../shared/form/Fields'
+import { isType } from '../../shared/form/order'
 import { useActions } from '../../shared/router/actions'
 import { href } from '../../shared/router/router'
 import { Loading } from '../../shared/ui/states'
@@ -19,7 +20,6 @@ import { Conflict } from './Conflict'
 import { TestResult, useConnectionTest } from './ConnectionTest'
 import './definitions.css'
 import { useDeviceForm } from './devices/useDeviceForm'
-import type { Errand } from './draft'
 import { useNames } from '../../shared/form/names'
 import { Review } from './Review'
 import { nameFault } from './save'
@@ -33,15 +33,13 @@ const WsdlPanel = lazy(() => import('./WsdlPanel'))
 
 interface Props extends Subject {
   view?: 'form' | 'yaml'
-  /** A form that waits for the new one, to refer to it. */
-  errand?: Errand | undefined
 }
 
-export function Editor({ view = 'form', errand, ...subject }: Props) {
+export function Editor({ view = 'form', ...subject }: Props) {
   const { cluster, kind, fields, stored } = subject
   const editing = useEdit(subject)
   const { edit, setEdit, spec, dirty, behind } = editing
-  const { box, faults, warnings, step, setStep, showFaults, leaveReview, write, review, discard, theirs, merge } = useSaving(subject, editing, errand)
+  const { box, faults, warnings, step, setStep, showFaults, leaveReview, write, review, discard, theirs, merge } = useSaving(subject, editing)
   const test = useConnectionTest({ cluster, fields, name: edit.name.trim(), spec, onFaults: showFaults })
   const writes = may(cluster, writerOf(kind.name))
   const close = () => setStep(undefined)
@@ -62,7 +60,7 @@ export function Editor({ view = 'form', errand, ...subject }: Props) {
       {placed.rest.length > 0 && <div className="box bad" role="alert">{placed.rest.map((fault) => <div key={fault.pointer + fault.message}><code>{fault.pointer}</code> {fault.message}</div>)}</div>}
       <Warnings of={warned.rest.map((one) => one.message)} />
       {edit.broken && view === 'form' && <div className="box warn small" role="status">{t('yaml.broken')}</div>}
-      <Draft {...subject} view={view} edit={edit} setEdit={setEdit} spec={spec} faults={faults} at={placed.at} warnings={warnings} warningsAt={warned.at} writes={writes} onFaults={setTyping} onSave={() => { if (writes && dirty) review() }}>
+      <Draft {...subject} view={view} edit={edit} setEdit={setEdit} onName={(name) => setEdit((now) => ({ ...now, name }))} spec={spec} faults={faults} at={placed.at} warnings={warnings} warningsAt={warned.at} writes={writes} onFaults={setTyping} onSave={() => { if (writes && dirty) review() }}>
         {writes && (
           <div className="foot wrap">
             {kind.pings && <TestResult test={test} />}
@@ -88,6 +86,8 @@ interface DraftProps extends Subject {
   view: 'form' | 'yaml'
   edit: Edit
   setEdit: Dispatch<SetStateAction<Edit>>
+  onName: (name: string) => void
+  idPrefix?: string
   /** The edit's spec as it would be sent. */
   spec: unknown
   faults: readonly Fault[]
@@ -101,16 +101,18 @@ interface DraftProps extends Subject {
   children: ReactNode
 }
 
-function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, faults, at, warnings, warningsAt, writes, onFaults, onSave, children }: DraftProps) {
+/** The fields or the text of an edit. */
+export function Draft({ cluster, kind, fields, stored, view, edit, setEdit, onName, idPrefix, spec, faults, at, warnings, warningsAt, writes, onFaults, onSave, children }: DraftProps) {
   const names = useNames(cluster)
   const { Beside, offers } = (view === 'form' && aids[kind.name]) || {}
   const [search, setSearch] = useState('')
   const searchable = view === 'form' && fields.some((field) => field.advanced)
   const parts: FormContext = {
-    search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, warnings: warningsAt, readOnly: !writes, names, offers,
+    search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, warnings: warningsAt, readOnly: !writes, names, offers, idPrefix,
     variables: { cluster: cluster.id, owner: edit.name.trim() },
-    link: (other, name) => href(['c', cluster.id, 'd', other, name]),
-    ...(writes && { make: (other: string, pointer: string) => href(['c', cluster.id, 'new', other], { for: kind.name, name: stored?.name ?? '', at: pointer }) }),
+    creates: { cluster, owner: edit.name.trim() },
+    // A link would leave the dialog, which has no stored draft.
+    ...(idPrefix === undefined && { link: (other: string, name: string) => href(['c', cluster.id, 'd', other, name]) }),
     change: (path, value) => setEdit(({ broken: _, ...now }) => {
       const changed = setAt(now.spec, path, value) ?? {}
       return { ...now, spec: stored ? changed : withTcpPreset(kind, now.spec, changed) }
@@ -118,18 +120,23 @@ function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, fault
   }
   const { soap, ...generic } = useSoapForm(kind.name, fields, parts)
   const shown = useDeviceForm(cluster, kind, !stored, generic)
-  const after = soap && writes && { '/enabled': <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense> }
+  const nameId = `${idPrefix ?? ''}name`
+  // The type comes first, because it decides what else the form asks for.
+  const type = view === 'form' && !parts.search ? fields.find(isType) : undefined
+  const name = !stored && (
+    <div className="field definition-name">
+      <label className="label" htmlFor={nameId}>{t('column.name')}</label>
+      <TextInput id={nameId} value={edit.name} autoFocus={!fields.some(isType)} error={faults.find((fault) => fault.pointer === nameFault)?.message} onChange={(event) => onName(event.currentTarget.value)} />
+    </div>
+  )
+  const wsdl = soap && writes && <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense>
+  const after = { ...shown.form.after, ...(type && { [`/${type.name}`]: <>{name}{shown.form.after?.[`/${type.name}`]}{wsdl}</> }) }
   return (
-    <FormParts value={{ ...shown.form, ...(after && { after }) }}>
+    <FormParts value={{ ...shown.form, after }}>
       <div className={view === 'form' ? 'form definition-form' + (Beside ? ' aided' : '') : 'form wide'}>
         {(!stored || searchable) && (
-          <div className="definition-top">
-            {!stored && (
-              <div className="field">
-                <label className="label" htmlFor="name">{t('column.name')}</label>
-                <TextInput id="name" value={edit.name} autoFocus error={faults.find((fault) => fault.pointer === nameFault)?.message} onChange={(event) => setEdit({ ...edit, name: event.currentTarget.value })} />
-              </div>
-            )}
+          <div className="definition-top" data-floats={type !== undefined || undefined}>
+            {!type && name}
             {searchable && <TextInput className="push" type="search" w={200} aria-label={t('form.search')} placeholder={t('form.search')} leftSection={<Search size={14} aria-hidden />} value={search} onChange={(event) => setSearch(event.currentTarget.value)} />}
           </div>
         )}

@@ -12,6 +12,7 @@ interface Aid {
 }
 
 export const aids: Readonly<Partial<Record<string, Aid>>> = {
+  backup: { Beside: lazy(async () => ({ default: (await import('../../shared/jobs/When')).BackupWhen })), offers: { '/zone': zoneNames } },
   job: { Beside: lazy(() => import('../../shared/jobs/When')), offers: { '/zone': zoneNames } },
   variable: { Beside: lazy(() => import('./VariableUsers')) },
 }

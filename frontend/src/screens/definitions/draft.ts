@@ -1,11 +1,9 @@
 // Unsaved edits. They outlive a crash, a sign-out and an update, but never with a secret in them.
 import * as z from 'zod/mini'
 import { readJSON } from '../../api/json'
-import { getAt, isObject, parsePointer, setAt } from '../../api/pointer'
+import { getAt, isObject, setAt } from '../../api/pointer'
 import type { Field } from '../../shared/form/model'
 import { embedsSecret, isExternal, withoutSecrets } from '../../shared/form/secrets'
-import { href } from '../../shared/router/router'
-import { waitingForms } from '../../shared/router/waiting'
 import { keysOf, read, write } from '../../shared/ui/store'
 import { isSecretRef, same } from '../../shared/values/diff'
 
@@ -77,27 +75,5 @@ export function presetOf(text: string, initial: object = {}): { name: string; sp
     return isObject(preset) && isObject(preset.spec) ? { name: typeof preset.name === 'string' ? preset.name : '', spec: { ...initial, ...preset.spec } } : undefined
   } catch {
     return undefined
-  }
-}
-
-/** A form that waits until something new is made, to refer to it. */
-export interface Errand {
-  back: string
-  choose: (made: string) => void
-}
-
-/** The errand that an address tells: for (kind), name and at (a pointer). */
-export function errandOf(cluster: string, query: Record<string, string>): Errand | undefined {
-  const { for: kind, name = '', at } = query
-  if (!kind || !at) return undefined
-  const waiting = waitingForms.get(kind)
-  if (waiting) return { back: waiting.back, choose: (made) => waiting.choose(at, made) }
-  return {
-    back: name === '' ? href(['c', cluster, 'new', kind]) : href(['c', cluster, 'd', kind, name], { tab: 'form' }),
-    choose: (made) => {
-      const draft = readDraft(cluster, kind, name) ?? { format, spec: {}, base: {}, version: 0 }
-      const path = parsePointer(at).map((part, i, all) => (Array.isArray(getAt(draft.spec, all.slice(0, i))) ? Number(part) : part))
-      write(key(cluster, kind, name), { ...draft, spec: setAt(draft.spec, path, made), at: new Date().toISOString() })
-    },
   }
 }

@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useState } from 'react'
 import type { Cluster, Definition, Kind } from '../../api/types'
-import { recommended } from '../../shared/connections/recommended'
 import { type Field, prune } from '../../shared/form/model'
 import { same } from '../../shared/values/diff'
 import { keepDraft, readDraft } from './draft'
+import { initialSpec } from './initial'
 
 export interface Edit {
   name: string
@@ -39,7 +39,7 @@ export function useEdit({ cluster, kind, fields, stored, start }: Subject) {
   useEffect(() => {
     if (stored && behind && same(edit.spec, edit.base)) setEdit(asStored(stored))
   }, [stored, behind, edit])
-  const untouched = edit.version === 0 && same(edit.spec, recommended([kind]))
+  const untouched = edit.version === 0 && same(edit.spec, initialSpec(kind))
   useEffect(() => {
     keepDraft([cluster.id, kind.name, stored?.name ?? ''], fields, { name: edit.name, spec: untouched ? edit.base : edit.spec, base: edit.base, version: edit.version })
   }, [cluster.id, kind.name, stored?.name, fields, edit, untouched])
@@ -54,5 +54,5 @@ function begin({ cluster, kind, stored, start }: Subject): Edit {
   const draft = start === undefined ? readDraft(cluster.id, kind.name, stored?.name ?? '') : null
   if (draft && (draft.version === 0) === (stored === undefined)) return { name: stored?.name ?? draft.name ?? '', spec: draft.spec, base: draft.base, version: draft.version, restored: draft.at }
   if (stored) return asStored(stored)
-  return { name: start?.name ?? (kind.name === 'monitoring' ? 'main' : ''), spec: start?.spec ?? recommended([kind]), base: {}, version: 0 }
+  return { name: start?.name ?? (kind.name === 'monitoring' ? 'main' : ''), spec: start?.spec ?? initialSpec(kind), base: {}, version: 0 }
 }

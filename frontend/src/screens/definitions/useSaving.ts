@@ -4,13 +4,13 @@ import type { Definition } from '../../api/types'
 import { check, type Fault } from '../../shared/form/check'
 import { go, href } from '../../shared/router/router'
 import { t } from '../../text'
-import { type Errand, forgetDraft } from './draft'
+import { forgetDraft } from './draft'
 import { conflictOf, nameFault, specFaults } from './save'
 import { asStored, type Edit, type Editing, type Subject } from './useEdit'
 import { useWrite } from './useWrite'
 
 /** The way of an edit to what is stored: its faults, the review, the write, a conflict; or it is given up. */
-export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, setEdit, spec, behind }: Editing, errand: Errand | undefined) {
+export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, setEdit, spec, behind }: Editing) {
   const [faults, setFaults] = useState<Fault[]>([])
   const [warnings, setWarnings] = useState<Fault[]>([])
   const [step, setStep] = useState<'review' | 'conflict'>()
@@ -27,7 +27,7 @@ export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, se
     setTimeout(() => box.current?.querySelector('.field-warning')?.scrollIntoView({ block: 'center' }))
   }
   const write = useWrite({
-    cluster, kind, stored, errand, edit, spec,
+    cluster, kind, stored, edit, spec,
     onDone: (written) => {
       setEdit((now) => ({ ...asStored(written), ...textOf(now) }))
       close()
@@ -57,7 +57,7 @@ export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, se
     setFaults([])
     setWarnings([])
     if (stored) setEdit(asStored(stored))
-    else go(errand?.back ?? href(['c', cluster.id, 'd', kind.name]))
+    else go(href(['c', cluster.id, 'd', kind.name]))
   }
   const merge = (theirs: Definition, merged: unknown) => {
     setEdit((now) => ({ ...asStored(theirs), spec: merged, ...textOf(now) }))

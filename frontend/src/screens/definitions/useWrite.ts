@@ -3,7 +3,7 @@ import type { Cluster, Definition, Kind, Written } from '../../api/types'
 import { go, href } from '../../shared/router/router'
 import { notify } from '../../shared/ui/notice'
 import { t } from '../../text'
-import { type Errand, forgetDraft } from './draft'
+import { forgetDraft } from './draft'
 import { save } from './save'
 import { type Done, offerUndo } from './undo'
 import type { Edit } from './useEdit'
@@ -12,7 +12,6 @@ interface Write {
   cluster: Cluster
   kind: Kind
   stored: Definition | undefined
-  errand: Errand | undefined
   edit: Edit
   spec: unknown
   onDone: (written: Written) => void
@@ -20,7 +19,7 @@ interface Write {
 }
 
 /** Saves an edit for a reason, says what became of it, and goes where a new definition belongs. */
-export function useWrite({ cluster, kind, stored, errand, edit, spec, onDone, onRefused }: Write) {
+export function useWrite({ cluster, kind, stored, edit, spec, onDone, onRefused }: Write) {
   const queries = useQueryClient()
   const list = href(['c', cluster.id, 'd', kind.name])
   const pageOf = (name: string) => href(kind.name === 'job' ? ['c', cluster.id, 'jobs', name] : ['c', cluster.id, 'd', kind.name, name])
@@ -42,16 +41,8 @@ export function useWrite({ cluster, kind, stored, errand, edit, spec, onDone, on
       queries.setQueryData(['c', cluster.id, 'definition', kind.name, written.name], written)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       tell(written)
-      if (errand && !stored) finish(errand, written.name)
-      else if (!stored) go(pageOf(written.name))
+      if (!stored) go(pageOf(written.name))
     },
     onError: onRefused,
   })
-}
-
-/** Puts the name of what was made into the draft that waits for it, and goes back to it. */
-function finish(errand: Errand, made: string) {
-  errand.choose(made)
-  notify(t('definition.made', { name: made }))
-  go(errand.back)
 }

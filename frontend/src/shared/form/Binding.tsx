@@ -20,7 +20,7 @@ interface Props {
   id: string
 }
 
-/** Opens the choice of a variable. With `item`, the name of a list item or map entry, it is an icon. */
+/** Opens the choice of a variable. `item` is the name of a list item or map entry. */
 export function BindButton({ field, at, id, item }: Props & { item?: string }) {
   const { spec, readOnly, variables, change } = useForm()
   const [open, setOpen] = useState(false)
@@ -34,7 +34,7 @@ export function BindButton({ field, at, id, item }: Props & { item?: string }) {
   return (
     <>
       {item === undefined
-        ? <button type="button" className="link bind" aria-describedby={id + '-label'} onClick={() => setOpen(true)}>{text}</button>
+        ? <button type="button" className="link bind" aria-label={text} title={text} aria-describedby={id + '-label'} onClick={() => setOpen(true)}><Variable size={14} aria-hidden /></button>
         : <Button variant="subtle" px="sm" aria-label={text} title={`${text}: ${item}`} onClick={() => setOpen(true)}><Variable size={14} aria-hidden /></Button>}
       {open && (
         <Suspense fallback={null}>

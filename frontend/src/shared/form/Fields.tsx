@@ -6,15 +6,17 @@ import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
 import { same } from '../values/diff'
 import { BindButton, Bound } from './Binding'
-import { useForm } from './context'
+import { inputId, useForm } from './context'
 import { Fold } from './Fold'
 import './form.css'
 import { Help } from './Help'
+import { withTitles } from './helpText'
 import { Input } from './Input'
 import { labelOf, selectedHelp } from './labels'
-import { bySize, isAdvanced, isWide, matching, type Placed, visibleFields } from './layout'
+import { isAdvanced, matching, type Placed, visibleFields } from './layout'
 import { ListInput, MapInput } from './Lists'
 import { boundTo, type Field } from './model'
+import { rowsOf } from './order'
 import { SecretInput } from './Secret'
 import { VariableValue } from './VariableValue'
 
@@ -29,19 +31,11 @@ export function Fields({ fields, at }: { fields: Field[]; at: Path }) {
 
 /** With `folds`, the advanced fields share one fold and each advanced group has its own. */
 function Section({ all, folds }: { all: readonly Placed[]; folds: boolean }) {
-  const { after } = useForm()
-  const sorted = all.some(isAdvanced) ? bySize(all) : all
-  const folded = folds ? sorted.filter(isAdvanced) : []
+  const folded = folds ? all.filter(isAdvanced) : []
   const single = folded.filter((one) => !one.inner)
   return (
     <div className="fields">
-      {sorted.filter((one) => !folded.includes(one)).map((one) => {
-        const choice = all.filter((other) => other.field.oneOf !== undefined && other.field.oneOf === one.field.oneOf)
-        if (choice.length > 1) return choice[0] === one && <OneOf key={one.field.name} title={one.field.oneOf ?? ''} options={choice} />
-        return one.inner
-          ? <fieldset key={one.field.name} className="group" data-pointer={pointerOf(one.at)}><legend>{one.field.title}</legend><Group {...one} /></fieldset>
-          : <Fragment key={one.field.name}><One {...one} />{after?.[pointerOf(one.at)]}</Fragment>
-      })}
+      {rowsOf(all.filter((one) => !folded.includes(one))).map((row) => <Row key={row[0]?.field.name} row={row} all={all} />)}
       {folded.length > 0 && (
         <div className="fields-folds">
           {single.length > 0 && <Fold title={t('form.advanced')} holds={single}><Section all={single} folds={false} /></Fold>}
@@ -54,11 +48,26 @@ function Section({ all, folds }: { all: readonly Placed[]; folds: boolean }) {
   )
 }
 
-function Group(group: Placed) {
-  const { field, at, inner = [] } = group
+function Row({ row, all }: { row: readonly Placed[]; all: readonly Placed[] }): ReactNode {
+  const { after } = useForm()
+  const [one] = row
+  if (!one) return null
+  const choice = all.filter((other) => other.field.oneOf !== undefined && other.field.oneOf === one.field.oneOf)
+  if (choice.length > 1) return choice[0] === one && <OneOf title={one.field.oneOf ?? ''} options={choice} />
+  if (one.inner) return <fieldset className="group" data-pointer={pointerOf(one.at)}><legend>{one.field.title}</legend><Group {...one} /></fieldset>
   return (
     <>
-      {field.help && <p className="fields-about quiet small" lang="en">{field.help}</p>}
+      <div className="fields-row">{row.map((each) => <One key={each.field.name} {...each} />)}</div>
+      {row.map((each) => <Fragment key={each.field.name}>{after?.[pointerOf(each.at)]}</Fragment>)}
+    </>
+  )
+}
+
+function Group(group: Placed) {
+  const { field, at, scope, inner = [] } = group
+  return (
+    <>
+      {field.help && <p className="fields-about quiet small" lang="en">{withTitles(field.help, [field.fields ?? [], ...scope])}</p>}
       <Unused {...group} />
       <Faults at={at} />
       <Section all={inner} folds={!isAdvanced(group)} />
@@ -80,7 +89,7 @@ function OneOf({ title, options }: { title: string; options: readonly Placed[] }
     for (const one of options) change(one.at, one.field.name === name ? getAt(spec, one.at) ?? previous[name] : undefined)
   }
   return (
-    <div className="field fields-choice" data-wide>
+    <div className="field fields-choice">
       <SegmentedControl aria-label={title} readOnly={readOnly} value={current} onChange={pick} data={options.map(({ field }) => ({ value: field.name, label: field.title }))} />
       {options.map((one) => (one.field.name === current || set.includes(one) ? <One key={one.field.name} {...one} /> : <Faults key={one.field.name} at={one.at} />))}
     </div>
@@ -99,15 +108,16 @@ function Unused({ at, unusedWith }: Placed) {
 
 function One(placed: Placed) {
   const { field, at } = placed
-  const { spec, stored, readOnly, change, inputs } = useForm()
+  const form = useForm()
+  const { spec, stored, readOnly, change, inputs } = form
   const value = getAt(spec, at)
   const changed = !same(value, getAt(stored, at))
-  const id = 'f' + pointerOf(at)
-  const help = selectedHelp(field, spec, at, placed.chooser)
+  const id = inputId(form, at)
+  const help = withTitles(selectedHelp(field, spec, at, placed.chooser), placed.scope)
   const input = <Value field={field} at={at} id={id} />
   const composed = field.type === 'list' || field.type === 'map'
   return (
-    <div className="field" data-pointer={pointerOf(at)} data-wide={isWide(field) || undefined} data-changed={changed || undefined} role={composed ? 'group' : undefined} aria-labelledby={composed ? id + '-label' : undefined}>
+    <div className="field" data-pointer={pointerOf(at)} data-narrow={field.beside !== undefined || undefined} data-changed={changed || undefined} role={composed ? 'group' : undefined} aria-labelledby={composed ? id + '-label' : undefined}>
       <div className="label">
         <label id={id + '-label'} htmlFor={composed ? undefined : id}>
           {field.title}
@@ -143,11 +153,12 @@ export function Value({ field, at, id }: { field: Field; at: Path; id: string })
 }
 
 export function Faults({ at }: { at: Path }) {
-  const { faults, warnings } = useForm()
+  const form = useForm()
+  const { faults, warnings } = form
   const messages = faults.get(pointerOf(at)) ?? []
   return (
     <>
-      {messages.length > 0 && <div className="fault" role="alert" id={`f${pointerOf(at)}-fault`}>{messages.map((message) => <div key={message}>{message}</div>)}</div>}
+      {messages.length > 0 && <div className="fault" role="alert" id={`${inputId(form, at)}-fault`}>{messages.map((message) => <div key={message}>{message}</div>)}</div>}
       {warnings?.get(pointerOf(at))?.map((message) => <div key={message} className="field-warning warn-text small" role="status">{message}</div>)}
     </>
   )

@@ -1,16 +1,15 @@
 import { useState } from 'react'
 import { t } from '../../text'
+import { firstLine } from './helpText'
 
-const longText = 180
-
-/** The description of a field. A long one is shortened until the user expands it. */
+/** The description of a field: one line, until the user expands it. */
 export function Help({ id, text }: { id: string; text: string }) {
   const [expanded, setExpanded] = useState(false)
-  const long = text.length > longText
+  const line = firstLine(text)
   return (
     <div className="help">
-      <div id={id} lang="en" className={long && !expanded ? 'fields-clamped' : undefined}>{text}</div>
-      {long && <button type="button" className="link" aria-expanded={expanded} aria-controls={id} onClick={() => setExpanded(!expanded)}>{t(expanded ? 'form.less' : 'form.more')}</button>}
+      <span id={id} lang="en">{expanded ? text : line}</span>
+      {line !== text && <> <button type="button" className="link" aria-expanded={expanded} aria-controls={id} onClick={() => setExpanded(!expanded)}>{t(expanded ? 'form.less' : 'form.more')}</button></>}
     </div>
   )
 }

@@ -2,22 +2,17 @@
 import type { SelectProps } from '@mantine/core'
 import { useMemo, useState } from 'react'
 import { readJSON, readNumber, shown as textOf, writeJSON } from '../../api/json'
-import { getAt, type Path, pointerOf } from '../../api/pointer'
+import { getAt, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
-import { kindName } from '../ui/kinds'
 import { same } from '../values/diff'
 import { useForm } from './context'
 import { Autocomplete, Select, Switch, Textarea, TextInput } from './controls'
 import { splitHelp } from './helpParts'
+import { common, type InputProps } from './inputProps'
 import { helpOf, labelOf } from './labels'
 import type { Field } from './model'
-
-export interface InputProps {
-  field: Field
-  at: Path
-  id: string
-  label?: string
-}
+import { isType } from './order'
+import { Reference } from './Reference'
 
 export function Input(props: InputProps) {
   const { field } = props
@@ -44,17 +39,6 @@ function Offered(props: InputProps) {
     )
   }
   return <Text {...props} />
-}
-
-function common({ at, id, label }: InputProps, faulty: boolean) {
-  return {
-    id,
-    'aria-label': label,
-    'aria-describedby': label ? undefined : `${id}-help ${id}-fault`,
-    'aria-invalid': faulty || undefined,
-    error: faulty,
-    'data-input': pointerOf(at),
-  }
 }
 
 function Text(props: InputProps) {
@@ -100,7 +84,7 @@ function Toggle(props: InputProps) {
 function Choice(props: InputProps) {
   const { field, at } = props
   const { spec, faults, readOnly, change } = useForm()
-  const value = getAt(spec, at)
+  const value = getAt(spec, at) ?? (isType(field) ? field.default : undefined)
   const options = field.options ?? []
   const explained = splitHelp(helpOf(field, spec), options).values
   // The stored value is shown too, because files, the CLI and the manual use it.
@@ -115,30 +99,9 @@ function Choice(props: InputProps) {
     <Select
       renderOption={renderOption} maxDropdownHeight={320} allowDeselect={false}
       {...common(props, faults.has(pointerOf(at)))} data={options.map((one) => ({ value: one, label: labelOf(field, one) }))} value={value === undefined ? null : String(value)} readOnly={readOnly}
-      placeholder={field.default === undefined ? '' : labelOf(field, String(field.default))} clearable={!readOnly && value !== undefined} style={{ maxWidth: 420 }} className="grow"
+      placeholder={field.default === undefined ? '' : labelOf(field, String(field.default))} clearable={!readOnly && value !== undefined && !isType(field)} style={{ maxWidth: 420 }} className="grow"
       onChange={(next) => change(at, next ?? undefined)}
     />
-  )
-}
-
-function Reference(props: InputProps) {
-  const { field, at } = props
-  const { spec, faults, readOnly, change, names, link, make } = useForm()
-  const kind = field.ref ?? ''
-  const value = getAt(spec, at)
-  const shown = typeof value === 'string' ? value : ''
-  const known = names(kind)
-  return (
-    <div className="row grow">
-      <Autocomplete
-        {...common(props, faults.has(pointerOf(at)))} data={known ?? []} limit={100} size="xs" value={shown} readOnly={readOnly} className="grow" style={{ maxWidth: 420 }}
-        placeholder={field.default === undefined ? t('form.pick') : String(field.default)}
-        onChange={(next) => change(at, next === '' ? undefined : next)}
-      />
-      {link && shown !== '' && known?.includes(shown) && <a className="small" href={link(kind, shown)}>{t('form.open')}</a>}
-      {shown !== '' && known && !known.includes(shown) && <span className="small" style={{ color: 'var(--sb-unknown)' }}>{t('form.noSuch')}</span>}
-      {make && !readOnly && (shown === '' || (known && !known.includes(shown))) && <a className="small" href={make(kind, pointerOf(at))} aria-label={t('form.makeNew', { kind: kindName(kind) })}>{t('form.new')}</a>}
-    </div>
   )
 }
 

@@ -3,10 +3,10 @@ import { Button } from '@mantine/core'
 import { useState } from 'react'
 import { flushSync } from 'react-dom'
 import { writeJSON } from '../../api/json'
-import { getAt, isObject, type Path, pointerOf } from '../../api/pointer'
+import { getAt, isObject, type Path } from '../../api/pointer'
 import { t } from '../../text'
 import { BindButton, Bound } from './Binding'
-import { FormParts, useForm } from './context'
+import { FormParts, inputId, useForm } from './context'
 import { TextInput } from './controls'
 import { Faults, Value } from './Fields'
 import { Input } from './Input'
@@ -25,7 +25,8 @@ function addFocused(from: Element, add: () => void): void {
 }
 
 export function ListInput({ field, at }: { field: Field; at: Path }) {
-  const { spec, readOnly, change } = useForm()
+  const form = useForm()
+  const { spec, readOnly, change } = form
   const value = getAt(spec, at)
   const set = Array.isArray(value)
   const items: unknown[] = set ? value : []
@@ -43,9 +44,9 @@ export function ListInput({ field, at }: { field: Field; at: Path }) {
         <div key={i}>
           <div className="item">
             {single.has(item.type) && boundTo(item, one) === undefined
-              ? <Input field={{ ...item, multiline: field.multiline }} at={[...at, i]} id={`f${pointerOf([...at, i])}`} label={t('form.item', { name: field.title, n: i + 1 })} />
-              : <Value field={item} at={[...at, i]} id={`f${pointerOf([...at, i])}`} />}
-            <BindButton field={item} at={[...at, i]} id={`f${pointerOf([...at, i])}`} item={t('form.item', { name: field.title, n: i + 1 })} />
+              ? <Input field={{ ...item, multiline: field.multiline }} at={[...at, i]} id={inputId(form, [...at, i])} label={t('form.item', { name: field.title, n: i + 1 })} />
+              : <Value field={item} at={[...at, i]} id={inputId(form, [...at, i])} />}
+            <BindButton field={item} at={[...at, i]} id={inputId(form, [...at, i])} item={t('form.item', { name: field.title, n: i + 1 })} />
             {!readOnly && (
               <>
                 <Button variant="subtle" px="sm" disabled={i === 0} aria-label={t('form.up', { n: i + 1 })} onClick={() => move(i, i - 1)}>↑</Button>
@@ -71,7 +72,7 @@ function fresh(item: Field): unknown {
 function Entry({ field, at, name, value }: { field: Field; at: Path; name: string; value: unknown }) {
   const form = useForm()
   const map = getAt(form.spec, at)
-  const id = 'f' + pointerOf([...at, name])
+  const id = inputId(form, [...at, name])
   const label = t('form.entry', { name: field.title, key: name })
   // Unlike a change of the entry itself, this retains the order of the entries.
   const change = (path: Path, next: unknown) => (next === undefined ? form.change(path, next) : form.change(at, { ...(isObject(map) && map), [name]: next }))

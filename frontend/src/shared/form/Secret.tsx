@@ -6,7 +6,7 @@ import { t } from '../../text'
 import { same } from '../values/diff'
 import { useForm } from './context'
 import './form.css'
-import type { InputProps } from './Input'
+import type { InputProps } from './inputProps'
 import { type Encoding, fieldEncoding, schemes } from './secrets'
 
 /** The open input. It never starts with the stored secret, so ciphertext cannot be edited. */

@@ -7,7 +7,7 @@ import { t } from '../../text'
 import { valueText } from '../values/binding'
 import { same } from '../values/diff'
 import { useForm } from './context'
-import type { InputProps } from './Input'
+import type { InputProps } from './inputProps'
 import type { Field } from './model'
 
 const scalar = (type: Field['type']): Field => ({ name: '', title: '', type, required: true, multiline: false })

@@ -1,5 +1,6 @@
 import { createContext, type ReactNode, useContext } from 'react'
-import type { Path } from '../../api/pointer'
+import { type Path, pointerOf } from '../../api/pointer'
+import type { Cluster } from '../../api/types'
 
 /** What every field of a form shares. */
 export interface FormContext {
@@ -13,7 +14,7 @@ export interface FormContext {
   search?: string
   change: (path: Path, value: unknown) => void
   /** Names of the definitions that a reference may name; undefined while they are read. */
-  names: (kind: string) => string[] | undefined
+  names: (kind: string, types?: readonly string[]) => string[] | undefined
   /** Values to choose from in a field that takes others as well, by its pointer. */
   offers?: Readonly<Record<string, () => string[]>> | undefined
   /** Content that follows a field, by its pointer. */
@@ -24,9 +25,14 @@ export interface FormContext {
   variables?: { cluster: string; owner: string }
   /** Address of the definition that a reference names. */
   link?: (kind: string, name: string) => string
-  /** Address where a new one is made that the field at a pointer shall name; the draft waits. */
-  make?: (kind: string, pointer: string) => string
+  /** The cluster in which a referenced definition can be created, and the name of the edited one. */
+  creates?: { cluster: Cluster; owner: string }
+  /** Distinguishes the IDs of a form in a dialog from those of the form behind it. */
+  idPrefix?: string | undefined
 }
+
+/** The ID of the input at a path. */
+export const inputId = ({ idPrefix = '' }: FormContext, at: Path): string => `${idPrefix}f${pointerOf(at)}`
 
 export const FormParts = createContext<FormContext | undefined>(undefined)
 

@@ -31,18 +31,20 @@ function labelsOf(path: string, values: readonly string[]): Map<string, string> 
 
 /** The fields of a kind in the current language. If the first field is a choice, it is the kind's type. */
 export function withLabels(fields: readonly Field[], parent: string, type = fields[0]): Field[] {
+  const typed = ({ refTypes }: Field) => refTypes && type && { typeField: { name: type.name, default: type.default } }
   return fields.map((field) => {
     const path = `${parent}.${field.name}`
     const { oneOf, options, item, fields: inner } = field
     const variants = lookUp(typeHelp, path)
     return {
       ...field,
+      ...typed(field),
       title: translated(field.title, path),
       ...(oneOf !== undefined && { oneOf: translated(oneOf) }),
       ...(options && { labels: labelsOf(path, options) }),
       ...(variants && { typeHelp: { field: type?.name ?? '', default: type?.default, variants } }),
       ...(inner && { fields: withLabels(inner, path, type) }),
-      ...(item && { item: { ...item, ...(item.options && { labels: labelsOf(path, item.options) }), ...(item.fields && { fields: withLabels(item.fields, path, type) }) } }),
+      ...(item && { item: { ...item, ...typed(item), ...(item.options && { labels: labelsOf(path, item.options) }), ...(item.fields && { fields: withLabels(item.fields, path, type) }) } }),
     }
   })
 }
@@ -54,6 +56,11 @@ export function helpOf({ help = '', typeHelp: byType }: Field, spec: unknown): s
   if (!byType) return help
   const type = String(getAt(spec, [byType.field]) ?? byType.default)
   return Object.entries(byType.variants).find(([types]) => types.split(',').includes(type))?.[1] ?? byType.variants['*'] ?? help
+}
+
+/** The types that a reference is offered; undefined if all suit it, or the cluster's release does not say. */
+export function suitableTypes({ refTypes, typeField }: Field, spec: unknown): string[] | undefined {
+  return refTypes?.[String(typeField && (getAt(spec, [typeField.name]) ?? typeField.default))] ?? refTypes?.['*']
 }
 
 /** Help without the explanations of values that are not selected: the field's own, or those of `chooser`, on which it depends. */

@@ -1,4 +1,4 @@
-// Decides which fields a form shows, in which order, and which it folds.
+// Decides which fields a form shows, and which it folds.
 import { getAt, isObject, type Path, pointerOf } from '../../api/pointer'
 import { same } from '../values/diff'
 import type { FormContext } from './context'
@@ -14,6 +14,8 @@ export interface Level {
 export interface Placed {
   field: Field
   at: Path
+  /** The fields of the enclosing objects, the nearest first. */
+  scope: readonly (readonly Field[])[]
   /** The visible fields of a group. */
   inner?: Placed[]
   /** The sibling whose value decides whether the field applies. */
@@ -47,7 +49,7 @@ export function visibleFields(form: Form, level: Level, outer: readonly Level[] 
     if (!applies(field, level.fields, getAt(form.spec, level.at))) return []
     const unusedWith = excludedBy(field, scope, form.spec)
     if (unusedWith && isEmpty(getAt(form.spec, at)) && isEmpty(getAt(form.stored, at)) && !hasFault(form, at)) return []
-    return [{ field, at, chooser: level.fields.find((one) => one.name === field.when?.field), ...(unusedWith && { unusedWith }), ...(field.fields && { inner: visibleFields(form, { fields: field.fields, at }, scope) }) }]
+    return [{ field, at, scope: scope.map((one) => one.fields), chooser: level.fields.find((one) => one.name === field.when?.field), ...(unusedWith && { unusedWith }), ...(field.fields && { inner: visibleFields(form, { fields: field.fields, at }, scope) }) }]
   })
 }
 
@@ -66,13 +68,4 @@ export function matching(form: Form, all: readonly Placed[], search: string): Pl
     const inner = one.inner && matching(form, one.inner, search)
     return inner?.length || hasFault(form, one.at) ? [{ ...one, ...(inner && { inner }) }] : []
   })
-}
-
-/** Whether a field needs the full width of the form. */
-export const isWide = (field: Field): boolean => field.multiline || field.type === 'any' || field.type === 'map' || field.item?.type === 'object'
-
-/** Single values first, then lists, wide fields and groups, so that the columns have no gaps. */
-export function bySize(all: readonly Placed[]): Placed[] {
-  const rank = ({ field, inner }: Placed) => (inner ? 3 : isWide(field) ? 2 : field.type === 'list' ? 1 : 0)
-  return [...all].sort((a, b) => rank(a) - rank(b))
 }

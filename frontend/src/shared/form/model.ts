@@ -1,9 +1,10 @@
 // From a JSON Schema to the model of a form. It understands what the server writes for its
 // kinds (x-order, x-ref, x-when, x-secret, x-type, x-multiline, x-required, x-advanced,
-// x-show, x-one-of, x-variable) and plain schemas such as the inputs of services.
+// x-show, x-one-of, x-variable, x-rank, x-beside, x-ref-types) and plain schemas such as the inputs of services.
 import { isObject } from '../../api/pointer'
 import { isBinding } from '../values/binding'
 import { withLabels } from './labels'
+import { withRanks } from './order'
 
 export type Schema = Record<string, unknown>
 
@@ -23,6 +24,14 @@ export interface Field {
   /** Help that depends on the kind's type, which is the value of a top-level field. */
   typeHelp?: { field: string; default: unknown; variants: Record<string, string> }
   ref?: string
+  /** The types of definition that suit a reference, by the kind's own type; * stands for the others. */
+  refTypes?: Record<string, string[]>
+  /** The top-level field whose value is the kind's own type. */
+  typeField?: { name: string; default: unknown }
+  /** Lower ranks come first. */
+  rank?: number
+  /** The sibling whose row the field shares. */
+  beside?: string
   required: boolean
   multiline: boolean
   when?: { field: string; in: string[]; or?: string }
@@ -62,7 +71,7 @@ export function fieldsOf(schema: Schema): Field[] {
 
 /** The fields of a kind of definition, labelled in the current language. */
 export function fieldsOfKind(kind: { name: string; schema: unknown }): Field[] {
-  const fields = withLabels(fieldsOf(kind.schema as Schema), kind.name)
+  const fields = withLabels(withRanks(fieldsOf(kind.schema as Schema)), kind.name)
   return fields.map((field) => ({ ...field, ...specialFields.get(`${kind.name}/${field.name}`) }))
 }
 
@@ -84,6 +93,9 @@ function fieldOf(name: string, schema: Schema, required = false): Field {
   put('example', exampleOf(schema))
   put('options', Array.isArray(schema.enum) ? schema.enum.map(String) : undefined)
   put('ref', text(schema['x-ref']))
+  put('refTypes', isObject(schema['x-ref-types']) ? schema['x-ref-types'] as Record<string, string[]> : undefined)
+  put('rank', typeof schema['x-rank'] === 'number' ? schema['x-rank'] : undefined)
+  put('beside', text(schema['x-beside']))
   put('when', whenOf(schema))
   put('advanced', schema['x-advanced'] === true || undefined)
   put('variable', schema['x-variable'] === true || undefined)

@@ -4,18 +4,19 @@ import { t, timeAs } from '../../text'
 import { TimeInput } from '../ui/TimeInput'
 import { type Choice, choiceOf, plainChoice, type Rule, ruleOf, ways } from './rules'
 
-/** Chooses one of the common schedules. */
-export function CommonSchedule({ spec, onRule }: { spec: Record<string, unknown>; onRule: (rule: Rule) => void }) {
+/** Chooses one of the common schedules. With `cronOnly`, intervals are not offered. */
+export function CommonSchedule({ spec, cronOnly = false, onRule }: { spec: Record<string, unknown>; cronOnly?: boolean; onRule: (rule: Rule) => void }) {
   const now = choiceOf(spec)
   const put = (next: Partial<Choice>) => {
     const rule = ruleOf({ ...(now ?? plainChoice), ...next })
     if (rule) onRule(rule)
   }
+  const offered = ways.filter((way) => !cronOnly || ruleOf({ ...plainChoice, way })?.cron !== undefined)
   const counted = now?.way === 'minutes' || now?.way === 'hours'
   return (
     <div className="row wrap bottom">
       <Select
-        aria-label={t('jobs.common')} placeholder={t('jobs.common')} w={180} allowDeselect={false} data={ways.map((way) => ({ value: way, label: t(`jobs.way.${way}`) }))}
+        aria-label={t('jobs.common')} placeholder={t('jobs.common')} w={220} allowDeselect={false} data={offered.map((way) => ({ value: way, label: t(`jobs.way.${way}`) }))}
         value={now?.way ?? null} onChange={(way) => { if (way) put({ way }) }}
       />
       {now?.way === 'week' && <Select aria-label={t('jobs.weekday')} w={120} allowDeselect={false} data={weekdays()} value={String(now.day)} onChange={(day) => put({ day: Number(day) })} />}

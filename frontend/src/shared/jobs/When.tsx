@@ -1,6 +1,7 @@
-// Beside the form of a job: common rules as a choice, and the next calls while a rule is typed.
-import { useEffect } from 'react'
-import { isObject } from '../../api/pointer'
+// Beside the form of a job or a backup: common rules as a choice, and the next calls while a rule is typed.
+import { type ReactNode, useEffect } from 'react'
+import { getAt, isObject } from '../../api/pointer'
+import { useKinds } from '../../api/queries'
 import type { Cluster, JobPreview } from '../../api/types'
 import { t } from '../../text'
 import type { Fault } from '../form/check'
@@ -30,12 +31,9 @@ interface Props {
 export default function When({ cluster, name, onFaults }: Props) {
   const { spec, readOnly, change } = useForm()
   const has = isObject(spec) ? spec : {}
-  const variables = useVariables(cluster.id, Object.values(has).some(isBinding)).data
-  const zoneValue = isBinding(has.zone) ? variables?.get(has.zone.var) : has.zone
-  const zone = typeof zoneValue === 'string' ? zoneValue : undefined
+  const zone = useZone(cluster, has)
   const set = (rule: Rule) => {
     for (const field of ['cron', 'interval', 'at'] as const) change([field], rule[field])
-    if (name === undefined && has.zone === undefined && ownZone() !== 'UTC') change(['zone'], ownZone())
   }
   return (
     <section className="when-aid box" aria-label={t('jobs.when')}>
@@ -47,10 +45,34 @@ export default function When({ cluster, name, onFaults }: Props) {
       {!readOnly && has.zone === undefined && ownZone() !== 'UTC' && (
         <p className="small quiet">{t('jobs.zone.utc')} <button type="button" className="link" onClick={() => change(['zone'], ownZone())}>{t('jobs.zone.own', { zone: ownZone() })}</button></p>
       )}
-      {!readOnly && <Preview cluster={cluster} spec={has} zone={zone ?? 'UTC'} onFaults={onFaults} />}
-      {readOnly && name !== undefined && <Stored cluster={cluster} name={name} zone={zone ?? 'UTC'} />}
+      {!readOnly && <Preview cluster={cluster} spec={has} zone={zone} count={6} onFaults={onFaults} />}
+      {readOnly && name !== undefined && <Stored cluster={cluster} name={name} zone={zone} />}
     </section>
   )
+}
+
+/** The same picker for a backup schedule, which has only a cron expression. */
+export function BackupWhen({ cluster, onFaults }: Props): ReactNode {
+  const { spec, readOnly, change } = useForm()
+  const has = isObject(spec) ? spec : {}
+  const schema = useKinds(cluster.id).data?.find((kind) => kind.name === 'backup')?.schema
+  const rule = { cron: has.cron ?? getAt(schema, ['properties', 'cron', 'default']), zone: has.zone }
+  const zone = useZone(cluster, has)
+  if (readOnly) return null
+  return (
+    <section className="when-aid box" aria-label={t('jobs.when')}>
+      <h2>{t('jobs.when')}</h2>
+      <CommonSchedule cronOnly spec={rule} onRule={({ cron }) => change(['cron'], cron)} />
+      <Preview cluster={cluster} spec={rule} zone={zone} count={3} onFaults={onFaults} />
+    </section>
+  )
+}
+
+/** The schedule's time zone, which can be the value of a variable. */
+function useZone(cluster: Cluster, spec: Record<string, unknown>): string {
+  const variables = useVariables(cluster.id, Object.values(spec).some(isBinding)).data
+  const zone = isBinding(spec.zone) ? variables?.get(spec.zone.var) : spec.zone
+  return typeof zone === 'string' ? zone : 'UTC'
 }
 
 /** For who may not change the job, and so has nothing to try. */
@@ -59,10 +81,10 @@ function Stored({ cluster, name, zone }: { cluster: Cluster; name: string; zone:
   return <Shown of={next}>{(calls) => (calls.length === 0 ? <p className="quiet">{t('jobs.next.none')}</p> : <NextCalls calls={calls} zone={zone} />)}</Shown>
 }
 
-function Preview({ cluster, spec, zone, onFaults }: { cluster: Cluster; spec: Record<string, unknown>; zone: string; onFaults: (faults: Fault[]) => void }) {
+function Preview({ cluster, spec, zone, count, onFaults }: { cluster: Cluster; spec: Record<string, unknown>; zone: string; count: number; onFaults: (faults: Fault[]) => void }) {
   const asked = useSettled(JSON.stringify(askedOf(spec)), 250)
   const ruled = !!(spec.cron || spec.interval || spec.at)
-  const preview = usePreview(cluster.id, JSON.parse(asked), 6, ruled)
+  const preview = usePreview(cluster.id, JSON.parse(asked), count, ruled)
   const { data } = preview
   const faults = ruled ? faultsOf(data) : []
   const said = JSON.stringify(faults)

@@ -67,7 +67,7 @@ function channelForm(cluster: Cluster, { fields, form }: Shown, type: 'modbus' |
   // The unit ID decides what the table shows, so it comes first.
   const rank = (field: Field) => (field.name === 'unit' ? 0 : field.type === 'map' ? 2 : field.type === 'boolean' ? 3 : 1)
   const changes = {
-    '/nodes': { ...noHelp, advanced: false }, '/modbus/unit': { advanced: false }, '/body': { advanced: true }, '/track': { advanced: true },
+    '/nodes': { ...noHelp, advanced: false }, '/modbus/unit': { advanced: false, rank: 1 }, '/body': { advanced: true }, '/track': { advanced: true },
     ...(!asText && { [pointer]: noHelp, '/readings/values': form.search ? {} : null }),
   }
   // The table writes the whole spec, so a change of this field is its Undo, which includes the conversions.
@@ -93,7 +93,7 @@ function modbusForm(cluster: Cluster, { fields, form }: Shown, chosen: boolean, 
     setSerial(line === 'serial')
   }
   const lines = (
-    <div className="field" data-wide>
+    <div className="field">
       <SegmentedControl
         aria-label={t('devices.line')} readOnly={form.readOnly} value={serial ? 'serial' : rtu ? 'rtu' : 'tcp'} onChange={choose}
         data={(['tcp', 'rtu', 'serial'] as const).map((value) => ({ value, label: t(`devices.line.${value}`) }))}
@@ -104,5 +104,5 @@ function modbusForm(cluster: Cluster, { fields, form }: Shown, chosen: boolean, 
   const hidden = (serial ? networkFields : portFields).filter((pointer) => !isSet(pointer) && !hasFault(form, pathOf(pointer)))
   const changes = Object.fromEntries([...hidden, ...(showsFraming ? [] : ['/modbus/framing'])].map((pointer) => [pointer, null]))
   const inputs = { '/modbus/serial/node': followedBy(<SerialNode cluster={cluster} />), '/modbus/serial/device': followedBy(<SerialPorts cluster={cluster} />) }
-  return { fields: adapted(fields, changes), form: { ...form, inputs, after: { '/enabled': lines } } }
+  return { fields: adapted(fields, changes), form: { ...form, inputs, after: { '/type': lines } } }
 }

@@ -1,9 +1,11 @@
 // Selects a connection: an existing one, or a simple one that is created together with the integration.
 import { Select, TextInput } from '@mantine/core'
-import { getAt, type Path, pointerOf } from '../../../api/pointer'
+import type { ReactNode } from 'react'
+import { getAt, type Path } from '../../../api/pointer'
+import { useKinds } from '../../../api/queries'
 import type { IntegrationNewDefinition, IntegrationSQL } from '../../../api/types'
 import { privateNetwork } from '../../../shared/connections/network'
-import { href } from '../../../shared/router/router'
+import { CreateButton, type Creation } from '../../../shared/form/creation'
 import { type Key, t } from '../../../text'
 import { type Editing, optionText, useEditing, useError, useSetting } from './context'
 import { helpBelow } from './controls'
@@ -13,9 +15,18 @@ export const fileTypes = ['sftp', 'folder', 'ftp', 'smb', 's3']
 
 export const typeOf = ({ spec }: { spec: unknown }): string => (getAt(spec, ['type']) as string | undefined) ?? 'http'
 
-/** The address of the form for a new definition, whose name is then put at a location in the draft. */
-export const creationLink = ({ cluster, id }: Editing, kind: string, at: Path, spec?: object): string =>
-  href(['c', cluster.id, 'new', kind], { for: id, at: pointerOf(at), preset: spec && JSON.stringify({ name: '', spec }) })
+/** The types of credential that suit an HTTP channel or connection. */
+export function useCredentialTypes(kind: 'channel' | 'outgoing'): string[] | undefined {
+  const schema = useKinds(useEditing().cluster.id).data?.find((one) => one.name === kind)?.schema
+  const field = getAt(schema, ['properties', 'security'])
+  return getAt(getAt(field, ['items']) ?? field, ['x-ref-types', '*']) as string[] | undefined
+}
+
+/** Creates a definition in a dialog, and puts its name at a location in the draft. */
+export function Create({ at, ...props }: Pick<Creation, 'kind' | 'types' | 'preset'> & { at: Path; children: ReactNode }): ReactNode {
+  const { cluster, draft, edit } = useEditing()
+  return <CreateButton {...props} cluster={cluster} owner={draft.model.name} onCreated={(name) => edit((now) => withChosen(now, at, name))} />
+}
 
 /** Whether the model refers to a new definition. */
 export const isUsed = ({ model }: Draft, { name }: IntegrationNewDefinition): boolean => JSON.stringify([model.source, model.steps, model.targets]).includes(JSON.stringify(name))
@@ -70,9 +81,8 @@ interface Props {
 /** Names cannot start with an asterisk. */
 const newOption = '*'
 
-export function Connection({ at, types, offer, preset = { type: types[0] } }: Props) {
-  const editing = useEditing()
-  const { draft, existing, edit } = editing
+export function Connection({ at, types, offer, preset }: Props) {
+  const { draft, existing, edit } = useEditing()
   const [value] = useSetting<string>(at)
   const fits = (one: { kind: string; spec: unknown }) => one.kind === 'outgoing' && types.includes(typeOf(one))
   const pending = draft.definitions.filter((one) => fits(one) && isUsed(draft, one))
@@ -96,7 +106,7 @@ export function Connection({ at, types, offer, preset = { type: types[0] } }: Pr
     <>
       <div>
         <Select label={t('guide.connection')} placeholder={t('builder.choose')} nothingFoundMessage={t('builder.connection.none')} searchable onFocus={(event) => event.currentTarget.select()} limit={100} allowDeselect={false} error={useError(at)} data={data} value={value || null} onChange={choose} />
-        <a className="small" href={creationLink(editing, 'outgoing', ['model', ...at], preset)}>{t('builder.connection.create')}</a>
+        <Create kind="outgoing" at={['model', ...at]} types={types} preset={preset}>{t('builder.connection.create')}</Create>
       </div>
       {isShared && <p className="box warn small">{t('builder.connection.shared', { count: users })}</p>}
       {index >= 0 && <NewConnection key={value} index={index} owner={at} />}
@@ -105,12 +115,12 @@ export function Connection({ at, types, offer, preset = { type: types[0] } }: Pr
 }
 
 function NewConnection({ index, owner }: { index: number; owner: Path }) {
-  const editing = useEditing()
-  const { draft, existing, edit } = editing
+  const { draft, existing, edit } = useEditing()
   const at = ['definitions', index, 'spec']
   const spec = getAt(draft, at) as { url?: string; allow?: string[]; security?: string }
   const set = (path: Path, value: unknown) => edit((now) => put(now, [...at, ...path], value))
   const input = (path: Path, label: Key) => ({ label: t(label), spellCheck: false, inputWrapperOrder: helpBelow, value: (getAt(spec, path) ?? '') as string })
+  const credentialTypes = useCredentialTypes('outgoing')
   const errors = { url: useError([...owner, 'url']), allow: useError([...owner, 'allow']) }
   const type = typeOf({ spec })
   if (type === 'sql') return <p className="small quiet">{t('builder.sqlite.help')}</p>
@@ -127,9 +137,9 @@ function NewConnection({ index, owner }: { index: number; owner: Path }) {
         <div>
           <Select
             label={t('openapi.security')} placeholder={t('builder.none')} searchable limit={100} value={spec.security ?? null} onChange={(name) => set(['security'], name ?? undefined)}
-            data={existing.filter((one) => one.kind === 'security' && typeOf(one) !== 'pgp').map((one) => one.name)}
+            data={existing.filter((one) => one.kind === 'security' && credentialTypes?.includes(String(getAt(one.spec, ['type']) ?? 'basic')) !== false).map((one) => one.name)}
           />
-          <a className="small" href={creationLink(editing, 'security', [...at, 'security'])}>{t('builder.credential.create')}</a>
+          <Create kind="security" at={[...at, 'security']} types={credentialTypes}>{t('builder.credential.create')}</Create>
         </div>
       </div>
     </div>

@@ -1,19 +1,15 @@
 import { Button } from '@mantine/core'
-import { useCallback, useEffect, useState } from 'react'
-import { parsePointer } from '../../../api/pointer'
+import { useCallback, useState } from 'react'
 import { useDefinitions } from '../../../api/queries'
 import { may } from '../../../api/role'
 import type { Cluster, IntegrationGallery } from '../../../api/types'
 import { Viewer } from '../../../shared/packages/Viewer'
-import { href } from '../../../shared/router/router'
-import { waitingForms } from '../../../shared/router/waiting'
 import { Confirm } from '../../../shared/ui/Confirm'
 import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Blank, Failed } from '../../../shared/ui/states'
 import { Tabs } from '../../../shared/ui/Tabs'
 import { t } from '../../../text'
 import { examplesOf } from './cells'
-import { withChosen } from './Connection'
 import { type Editing, EditingContext, useEditing } from './context'
 import { Data } from './Data'
 import { type Draft, editDraft, put, setDraft } from './draft'
@@ -38,11 +34,6 @@ export function Editor({ cluster, id, draft, gallery, ...exits }: Exits & { clus
     return () => setClaimed((all) => all.toSpliced(all.indexOf(at), 1))
   }, [])
   useSync(cluster.id, id, draft.version)
-  const back = href(['c', cluster.id, 'guide'], { edit: draft.opened?.model.name })
-  useEffect(() => {
-    const pathOf = (pointer: string) => parsePointer(pointer).map((part) => (/^\d+$/.test(part) ? Number(part) : part))
-    waitingForms.set(id, { back, choose: (pointer, name) => editDraft(id, (now) => withChosen(now, pathOf(pointer), name)) })
-  }, [id, back])
   const entries = entriesOf(draft)
   const entry = entries.find((one) => one.id === draft.selected) ?? entries[0]
   const { stages = [], data } = draft.preview ?? {}

@@ -4,7 +4,7 @@ import { X } from 'lucide-react'
 import type { Path } from '../../../api/pointer'
 import type { IntegrationMail, IntegrationOutput } from '../../../api/types'
 import { type Key, t } from '../../../text'
-import { creationLink, typeOf } from './Connection'
+import { Create, typeOf } from './Connection'
 import { useEditing, useError, useSetting } from './context'
 import { AddButton, charsets, Check, Choice, Choices, IconButton, More, Text } from './controls'
 import { isPerRun, nameFor } from './defaults'
@@ -56,7 +56,7 @@ function Encryption({ at, output }: { at: Path; output: IntegrationOutput }) {
         <div className="builder-stack builder-nested">
           <div>
             <Choices at={[...at, 'pgp', 'encrypt']} label="builder.pgp.encrypt" options={keys.map((value) => ({ value, label: value }))} />
-            <a className="small" href={creationLink(editing, 'security', ['model', ...at, 'pgp', 'encrypt', output.pgp.encrypt?.length ?? 0], { type: 'pgp' })}>{t('builder.pgp.create')}</a>
+            <Create kind="security" at={['model', ...at, 'pgp', 'encrypt', output.pgp.encrypt?.length ?? 0]} types={['pgp']}>{t('builder.pgp.create')}</Create>
           </div>
           <Choice at={[...at, 'pgp', 'sign']} label="builder.pgp.sign" values={keys} placeholder={t('builder.none')} />
           <Check at={[...at, 'pgp', 'armor']} label="builder.pgp.armor" />

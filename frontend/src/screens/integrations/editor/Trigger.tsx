@@ -1,7 +1,7 @@
 // The settings of the channel or job, in the form that its schema describes.
 import { MultiSelect } from '@mantine/core'
 import { useLayoutEffect, useMemo } from 'react'
-import { parsePointer, setAt } from '../../../api/pointer'
+import { setAt } from '../../../api/pointer'
 import type { Kind } from '../../../api/types'
 import { shownPointers } from '../../../shared/form/check'
 import { type FormContext, FormParts } from '../../../shared/form/context'
@@ -14,7 +14,7 @@ import { choiceOf } from '../../../shared/jobs/rules'
 import { zoneNames } from '../../../shared/jobs/zones'
 import { useSettled } from '../../../shared/ui/useSettled'
 import { t, time } from '../../../text'
-import { Connection, creationLink, fileTypes, typeOf, withDefinition } from './Connection'
+import { Connection, Create, fileTypes, typeOf, useCredentialTypes, withDefinition } from './Connection'
 import { isWithin, optionText, problemText, useEditing, useSetting } from './context'
 import { KindSelect, More, Text } from './controls'
 import { withScheduleZone } from './defaults'
@@ -74,7 +74,7 @@ function SchemaFields({ kind, basic }: { kind: Kind; basic: boolean }) {
   const faults = useFaults(`source.${owner}`, shownPointers(fields, spec))
   const form: FormContext = {
     spec, stored: spec, faults, readOnly: false, names: useNames(cluster), variables: { cluster: cluster.id, owner: model.name },
-    make: (other, pointer) => creationLink(editing, other, [...at, ...parsePointer(pointer)]),
+    creates: { cluster, owner: model.name },
     change: (path, value) => edit((now) => put(now, at, prune(all, setAt(now.model.source[owner], path, value)))),
   }
   return fields.length > 0 && <div className="builder-schema" data-basic={basic || undefined}><FormParts value={form}><Fields fields={fields} at={[]} /></FormParts></div>
@@ -132,8 +132,8 @@ export function ChannelSettings({ kind, transport }: { kind: Kind; transport: st
 }
 
 function Access() {
-  const editing = useEditing()
-  const { draft, gallery, existing, edit } = editing
+  const { draft, gallery, existing, edit } = useEditing()
+  const types = useCredentialTypes('channel')
   const at = ['source', 'channel', 'security']
   const [names = [], set] = useSetting<string[]>(at)
   const offer = gallery.sources.find((one) => one.id === 'http')?.definitions.find((one) => one.kind === 'security')
@@ -146,7 +146,7 @@ function Access() {
         label={t('guide.access')} placeholder={names.length === 0 ? t('guide.access.public') : ''} searchable limit={100} value={names} onChange={choose}
         data={[{ value: pending, label: optionText('new', 'apikey') }, ...[...new Set([...credentials, ...names])].filter((name) => name !== pending)]}
       />
-      <a className="small" href={creationLink(editing, 'security', ['model', ...at, names.length])}>{t('builder.credential.create')}</a>
+      <Create kind="security" at={['model', ...at, names.length]} types={types}>{t('builder.credential.create')}</Create>
     </div>
   )
 }

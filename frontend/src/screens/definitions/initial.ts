@@ -1,0 +1,23 @@
+// What a new definition starts with.
+import type { Kind } from '../../api/types'
+import { recommended } from '../../shared/connections/recommended'
+import { withTcpPreset } from '../../shared/connections/tcpPreset'
+import { ownZone } from '../../shared/jobs/zones'
+import { hasField, withProposed } from './devices/proposed'
+
+/** The recommended settings, and the user's time zone for a schedule. */
+export function initialSpec(kind: Kind): object {
+  const isLocal = hasField(kind, 'cron') && hasField(kind, 'zone') && ownZone() !== 'UTC'
+  return { ...recommended([kind]), ...(isLocal && { zone: ownZone() }) }
+}
+
+/** The settings that the form would have after the user chose a type. */
+export const initialSpecOfType = (kind: Kind, type: string): unknown => withProposed(kind, withTcpPreset(kind, {}, { ...initialSpec(kind), type }))
+
+/** A name that is not taken, such as orders-smtp or orders-smtp-2. */
+export function proposedName(owner: string, type: string, taken: readonly string[]): string {
+  const base = [owner.slice(0, 60), type].filter(Boolean).join('-')
+  let name = base
+  for (let n = 2; taken.includes(name); n++) name = `${base}-${n}`
+  return name
+}
