@@ -148,7 +148,7 @@ async function resolved({ page, step, look, at, button, api }, cid) {
     await row('discarded').waitFor()
     await dialog.waitFor({ state: 'detached' })
     await look('messages-resolved')
-    await button('unresolved').click()
+    await button('Unresolved').click()
     await row('discarded').waitFor({ state: 'detached' })
     await row('failed').first().waitFor()
     assert.equal(await row('resent').count(), 0)

@@ -12,7 +12,6 @@ import { groupsAt, useFailureGroups } from '../../shared/messages/queries'
 import { errorText } from '../../shared/messages/words'
 import { messagesAt, traceAt } from '../../shared/router/behind'
 import { href, replace } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -32,7 +31,7 @@ export function Groups({ cluster, service }: { cluster: Cluster; service: string
   const selection = action && { cluster, query: { cause: action.group.cause }, total: action.group.count, onClose: () => setAction(undefined) }
   return (
     <div className="page">
-      <Head cluster={cluster} view="groups" service={service}><CopyCommand cluster={cluster} words={['messages', '--groups', service && '--service', service]} /></Head>
+      <Head cluster={cluster} view="groups" service={service} command={{ cluster, words: ['messages', '--groups', service && '--service', service] }} />
       <FilterBar role="search">
         <NameField label={t('messages.service')} w={240} names={services?.map((one) => one.name)} value={service} onChange={(next) => replace(groupsAt(cluster.id, next))} />
         {service && <Button variant="subtle" onClick={() => replace(groupsAt(cluster.id))}>{t('list.reset')}</Button>}

@@ -8,7 +8,6 @@ import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { useActions } from '../../shared/router/actions'
 import { messagesAt, traceAt } from '../../shared/router/behind'
 import { href, replace } from '../../shared/router/router'
-import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
 import { Blank, Shown } from '../../shared/ui/states'
 import { number, t, timeAs, took } from '../../text'
@@ -54,8 +53,7 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
   useActions([{ title: t(live ? 'messages.pause' : 'messages.resume'), run: turn }, ...(sends && rows.length > 0 ? [{ title: t('messages.sendAll'), run: all }] : [])])
   return (
     <div className="page full">
-      <Head cluster={cluster} view="list" service={filter.service}>
-        <CopyCommand cluster={cluster} words={() => [['messages', ...optionsOf(wantedOf(filter))]]} />
+      <Head cluster={cluster} view="list" service={filter.service} command={{ cluster, words: () => [['messages', ...optionsOf(wantedOf(filter))]] }}>
         {isOpen(filter) && <Button variant="default" aria-pressed={!live} onClick={turn}>{t(live ? 'messages.pause' : 'messages.resume')}</Button>}
       </Head>
       <Filters cluster={cluster} filter={filter} put={(next) => replace(messagesAt(cluster.id, next))} />

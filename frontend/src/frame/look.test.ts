@@ -1,8 +1,8 @@
 // Screens use the shared components, so that one thing has one look and one name.
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { de } from './text/de'
-import { en } from './text/en'
+import { de } from '../text/de'
+import { en } from '../text/en'
 
 const sources = readdirSync('src', { recursive: true, encoding: 'utf8' })
   .filter((name) => /(?<!\.test)\.tsx$/.test(name))
