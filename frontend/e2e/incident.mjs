@@ -98,7 +98,7 @@ async function outage(kit, partner, { mails }) {
     await kit.home()
     partner.down = true
     await page.locator('main').getByRole('link', { name: title }).waitFor()
-    await until(async () => /^\d+ problems? · Signalbox$/.test(await page.title()), 'the tab title counts the problem')
+    await until(async () => /^(\S+ )?\d+ problems? · Signalbox$/.test(await page.title()), 'the tab title counts the problem')
     await look('home-incident')
     await until(() => mails.length > 0, 'a mail')
     alert = (await api('alerts')).body.items[0]
@@ -144,7 +144,7 @@ async function outage(kit, partner, { mails }) {
     assert.deepEqual(await page.locator('.alert-events .badge').allTextContents(), ['Notified', 'Resolved', 'Acknowledged', 'Notified', 'Fired'])
     assert.deepEqual(mails.map((mail) => mail.includes(alert.id)), [true, true])
     await page.locator('.bar .health[data-state="ok"]').waitFor()
-    await until(async () => await page.title() === 'Plant · Signalbox', 'the tab title is calm')
+    await until(async () => /^(\(\S+\) )?Plant · Signalbox$/.test(await page.title()), 'the tab title is calm')
     await look('timeline')
   })
 }

@@ -141,6 +141,7 @@ async function repairing({ page, step, at, look, button, row, deploy, reaches, s
     await look('workflows-parked')
     await button('Settle').click()
     await page.getByLabel('It happened').check()
+    await page.getByLabel('Enter a result').check()
     await page.getByLabel('Result (JSON)').fill('{"payment": 17}')
     await look('workflows-settle')
     await button('Record decision').click()

@@ -5,8 +5,8 @@ import type { List, Rollout, RolloutTarget } from './types'
 
 export const rolloutsKey = ['rollouts']
 
-export const useRollouts = () =>
-  useQuery({ queryKey: rolloutsKey, queryFn: async ({ signal }) => (await call<List<Rollout>>('rollouts', { signal })).items })
+export const useRollouts = (enabled = true) =>
+  useQuery({ queryKey: rolloutsKey, enabled, queryFn: async ({ signal }) => (await call<List<Rollout>>('rollouts', { signal })).items })
 
 export const createRollout = (draft: Omit<Rollout, 'id' | 'version' | 'created'>) => call<Rollout>('rollouts', { method: 'POST', body: draft })
 export const saveRollout = (rollout: Rollout) => call<Rollout>(`rollouts/${rollout.id}`, { method: 'PUT', body: rollout })

@@ -28,6 +28,7 @@ const Manual = lazy(() => import('../screens/manual/Manual'))
 const About = lazy(() => import('../screens/about/About'))
 const CompareClusters = lazy(() => import('../screens/compare/CompareClusters'))
 const Rollouts = lazy(() => import('../screens/rollouts/Rollouts'))
+const Todo = lazy(() => import('../screens/todo/Todo'))
 const Resume = lazy(() => import('../screens/resume/Resume'))
 const ServiceScreen = lazy(() => import('../screens/services/Service'))
 const PackageScreen = lazy(() => import('../screens/packages/PackageScreen'))
@@ -75,6 +76,8 @@ function Screen({ route, clusters, cluster }: { route: Route; clusters: Cluster[
   if (area === 'preferences') return <Preferences />
   if (area === 'about') return <About />
   if (area === 'compare') return <CompareClusters clusters={clusters} route={route} />
+  if (area === 'todo' && only && !only.signed_in_as) return <SignIn cluster={only} code="" />
+  if (area === 'todo') return <Todo clusters={clusters} route={route} />
   if (area === 'rollouts') return <Rollouts clusters={clusters} route={route} />
   if (route.path[0] !== 'c') return <Missing />
   if (!cluster) return <Blank title={t('cluster.gone')}><a href={href([])}>{t('home.title')}</a></Blank>

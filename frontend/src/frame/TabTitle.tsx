@@ -1,13 +1,16 @@
-// The browser tab's title, which shows an incident while the tab is in the background.
-import { useEffect } from 'react'
+// The browser tab's title, which shows incidents and the number of to-do items while the tab is in the background.
+import { useQueryClient } from '@tanstack/react-query'
+import { useEffect, useRef } from 'react'
 import { clusterHealth } from '../api/findings'
 import { call } from '../api/http'
 import { reachability } from '../api/reachability'
 import { useStatus } from '../api/status'
-import type { Cluster, List, Status } from '../api/types'
+import { clusterTodo, countText, countTodo, isReadable, type TodoCount, todoQuery, useTodos, useWaitingRollouts } from '../api/todo'
+import type { Cluster, List, Status, TodoList } from '../api/types'
 import { t } from '../text'
 
 const hiddenRefreshMs = 30_000
+const todoRefreshMs = 20_000
 
 /** An unreachable cluster counts as one problem, because its findings are outdated. */
 function problemsOf(cluster: Cluster, status: Status | undefined): number {
@@ -24,16 +27,31 @@ function tabTitle(clusters: readonly Cluster[], open: string | undefined, live?:
   return [n > 0 ? t('health.count', { n }) : '', cluster?.name ?? '', 'Signalbox'].filter(Boolean).join(' · ')
 }
 
+function withCount(count: TodoCount, title: string): string {
+  const text = countText(count)
+  return text ? `(${text}) ${title}` : title
+}
+
 /** A hidden page neither renders nor polls, so the title then has its own slow poll. */
 export function TabTitle({ clusters, cluster }: { clusters: readonly Cluster[]; cluster: Cluster | undefined }): null {
   const open = cluster?.id
   const live = useStatus(open ?? '', cluster?.state === 'up' && !!cluster.signed_in_as, 5_000)
-  const title = tabTitle(clusters, open, live.data)
+  const queries = useQueryClient()
+  const waiting = useWaitingRollouts()
+  const latest = useRef(waiting)
+  latest.current = waiting
+  const title = withCount(countTodo(useTodos(clusters, todoRefreshMs), waiting), tabTitle(clusters, open, live.data))
   useEffect(() => {
     document.title = title
     const refresh = async () => {
       const { items } = await call<List<Cluster>>('clusters')
-      document.title = tabTitle(items, open)
+      const lists = await Promise.all(items.map(async (one) => {
+        const query = todoQuery(one)
+        if (isReadable(one)) await queries.prefetchQuery(query)
+        const state = queries.getQueryState<TodoList>(query.queryKey)
+        return clusterTodo(one, state?.data, state?.error)
+      }))
+      document.title = withCount(countTodo(lists, latest.current), tabTitle(items, open))
     }
     // After a failure the title stays; the page reports the error when it is visible again.
     const timer = setInterval(() => { if (document.hidden) refresh().catch(() => undefined) }, hiddenRefreshMs)
@@ -43,6 +61,6 @@ export function TabTitle({ clusters, cluster }: { clusters: readonly Cluster[]; 
       clearInterval(timer)
       document.removeEventListener('visibilitychange', restore)
     }
-  }, [title, open])
+  }, [title, open, queries])
   return null
 }

@@ -13,6 +13,7 @@ export const appTopics = {
   preferences: 'operations/desktop#safeguards-and-local-data',
   rollouts: 'operations/rollouts',
   setup: 'getting-started/setup#in-the-desktop-app',
+  todo: 'operations/todo',
 }
 
 /** Screens of a cluster, by the part of their address that follows the cluster. */

@@ -66,6 +66,7 @@ export interface AppPlace {
 /** sections.ts arranges some of these in the navigation, and the palette finds all of them. */
 export const appPlaces: AppPlace[] = [
   { id: '', title: 'home.title' },
+  { id: 'todo', title: 'todo.heading', onNode: true },
   { id: 'rollouts', title: 'rollout.title' },
   { id: 'compare', title: 'drift.title' },
   { id: 'add', title: 'add.title' },

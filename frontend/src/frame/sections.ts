@@ -1,7 +1,7 @@
 // The one table of the navigation. The sidebar shows its groups and sections, and a section's entries are its tabs.
 import {
   Activity, ArrowUpFromLine, Bell, Boxes, CalendarClock, Code, Cpu, DatabaseBackup, FileX, GitBranch, History, Inbox, KeyRound, Layers,
-  LayoutDashboard, LogIn, type LucideIcon, Network, Plug, Server, Users, Workflow, Wrench,
+  LayoutDashboard, ListChecks, LogIn, type LucideIcon, Network, Plug, Server, Users, Workflow, Wrench,
 } from 'lucide-react'
 import type { ComponentType } from 'react'
 import { sees } from '../api/role'
@@ -11,6 +11,7 @@ import { kindTitle } from '../shared/ui/kinds'
 import { type Key, t } from '../text'
 import { OpenPromotions } from './OpenPromotions'
 import { addressOf, appPlaces, places } from './places'
+import { TodoCount } from './TodoCount'
 
 /** A screen. Its id is that of a place, `d/` and a kind, or `/` and the id of a screen outside a cluster. */
 export interface Entry {
@@ -47,6 +48,7 @@ interface Row {
 /** A node's own console has no such group. It lists the rows that work there at the top of the next group. */
 const allClusters: Row[] = [
   { icon: Boxes, ids: ['/'] },
+  { icon: ListChecks, ids: ['/todo'], Count: TodoCount },
   { icon: ArrowUpFromLine, ids: ['/rollouts', '/compare'], Count: OpenPromotions },
 ]
 

@@ -54,6 +54,7 @@ import { soap } from './de/soap'
 import { sso } from './de/sso'
 import { state } from './de/state'
 import { statistics } from './de/statistics'
+import { todo } from './de/todo'
 import { upgrade } from './de/upgrade'
 import { variables } from './de/variables'
 import { window } from './de/window'
@@ -117,6 +118,7 @@ export const de = {
   ...sso,
   ...state,
   ...statistics,
+  ...todo,
   ...upgrade,
   ...variables,
   ...window,

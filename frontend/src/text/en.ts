@@ -54,6 +54,7 @@ import { soap } from './en/soap'
 import { sso } from './en/sso'
 import { state } from './en/state'
 import { statistics } from './en/statistics'
+import { todo } from './en/todo'
 import { upgrade } from './en/upgrade'
 import { variables } from './en/variables'
 import { window } from './en/window'
@@ -118,6 +119,7 @@ export const en = {
   ...sso,
   ...state,
   ...statistics,
+  ...todo,
   ...upgrade,
   ...variables,
   ...window,

@@ -4,7 +4,8 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
 import { exportPath } from '../../api/clusters'
 import { saveFile } from '../../api/files'
-import type { Cluster, FiguresRange } from '../../api/types'
+import { todoQuery } from '../../api/todo'
+import type { Cluster, FiguresRange, TodoList } from '../../api/types'
 import { DataTable } from '../../shared/list/DataTable'
 import { href, replace } from '../../shared/router/router'
 import { notify, notifyFailure } from '../../shared/ui/notice'
@@ -35,7 +36,11 @@ export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | und
   const alerts = useMemo(() => allFindings(sorted), [sorted])
   const showsAlerts = tab === 'alerts' && clusters.length > 0
   const queries = useQueryClient()
-  const columns = useMemo(() => columnsOfHome((row) => queries.getQueryData<FiguresRange>(lastHourKey(row)), promotionColumns(drifts)), [queries, drifts])
+  const columns = useMemo(() => {
+    const lastHour = (row: Cluster) => queries.getQueryData<FiguresRange>(lastHourKey(row))
+    const openItems = (row: Cluster) => queries.getQueryData<TodoList>(todoQuery(row).queryKey)?.items.length
+    return columnsOfHome(lastHour, promotionColumns(drifts), openItems)
+  }, [queries, drifts])
   const add = <Button component="a" href={href(['add'])} data-new>{t('add.title')}</Button>
   const setUp = <Button variant="default" component="a" href={href(['setup'])}>{t('setup.title')}</Button>
   return (

@@ -22,5 +22,5 @@ const columnsOf = (): ShownColumn<AlertRow>[] => [
 
 export function HomeAlerts({ rows }: { rows: AlertRow[] }) {
   const columns = useMemo(() => columnsOf(), [])
-  return <DataTable name="all-alerts" label={t('place.alerts')} rows={rows} columns={columns} id={id} text={text} open={(row) => row.to} empty={<Blank icon={CircleCheck} title={t('overview.clear')} />} />
+  return <DataTable name="all-alerts" label={t('place.alerts')} rows={rows} columns={columns} id={id} text={text} open={(row) => row.to} empty={<Blank icon={CircleCheck} title={t('overview.healthy')} />} />
 }

@@ -12,6 +12,7 @@ import { StateBadge, stateText } from '../../shared/ui/Status'
 import { Ago, For } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { currentHealth, findingCount, stateOf } from './health'
+import { TodoCell, WithoutFindings } from './HomeTodo'
 import { Trend, worstOf, WorstService } from './HomeTraffic'
 
 const known = (row: Cluster): Status | undefined => row.status?.status
@@ -32,10 +33,11 @@ const shown = (value: number | undefined) => (value === undefined ? undefined : 
 const states = ['down', 'critical', 'unknown', 'warning', 'signedOut', 'stopped', 'ok']
 
 /** lastHour returns the statistics that have been loaded for a row, for sorting, filters and CSV. */
-export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined, promotion: ShownColumn<Cluster>[] = []): ShownColumn<Cluster>[] {
+export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined, promotion: ShownColumn<Cluster>[] = [], openItems: (row: Cluster) => number | undefined = () => undefined): ShownColumn<Cluster>[] {
   return [
     { id: 'name', title: t('column.cluster'), standard: true, value: (row) => row.name, width: 164, show: (row) => <Name row={row} /> },
     { id: 'state', title: t('column.state'), standard: true, value: (row) => stateText(stateOf(row)), options: states.map(stateText), width: 136, show: (row) => <State row={row} /> },
+    { id: 'todo', title: t('todo.heading'), standard: true, width: 88, value: openItems, show: (row) => <TodoCell cluster={row} /> },
     { id: 'findings', title: t('overview.attention'), standard: true, least: 168, value: findingCount, show: (row) => <Findings row={row} /> },
     ...promotion,
     { id: 'requests', title: t('chart.requests'), standard: true, width: 76, value: (row) => lastHour(row)?.all.count, show: (row) => <Trend cluster={row} of="requests" /> },
@@ -101,7 +103,7 @@ function Findings({ row }: { row: Cluster }) {
   if (row.state !== 'up') return <span className="home-reason" title={row.why}>{row.why}</span>
   if (!row.signed_in_as) return <a tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signIn')}</a>
   if (!health) return ''
-  if (health.findings.length === 0) return <span className="quiet">{t('overview.clear')}</span>
+  if (health.findings.length === 0) return <WithoutFindings cluster={row} />
   return <FindingList compact cluster={row} findings={health.findings} omitted={health.omitted} limit={findingCount(row) === 3 ? 3 : 2} />
 }
 

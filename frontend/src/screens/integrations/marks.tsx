@@ -1,17 +1,11 @@
 // What the list and the detail page both show of an integration.
 import type { ReactNode } from 'react'
 import type { IntegrationCounts, IntegrationEndpoint } from '../../api/types'
-import { StatusBadge, type Tone } from '../../shared/ui/Status'
 import { number, optionalText, t } from '../../text'
 
+export { Mark } from '../../shared/records/Mark'
+
 export const countNames = ['read', 'written', 'skipped', 'rejected'] as const
-
-const tones: Readonly<Record<string, Tone>> = { active: 'ok', done: 'ok', running: 'running', paused: 'paused', blocked: 'critical', failed: 'critical', interrupted: 'warning' }
-
-/** The state of an integration or of a run. */
-export function Mark({ state }: { state: string }): ReactNode {
-  return <StatusBadge tone={tones[state] ?? 'stopped'} label={optionalText(`integrations.state.${state}`) ?? state} />
-}
 
 export const typeText = ({ type }: IntegrationEndpoint): string => optionalText(`integrations.type.${type}`) ?? type.toUpperCase()
 

@@ -4,31 +4,32 @@ import { CircleCheck, Wrench } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { useServices } from '../../api/queries'
 import { may } from '../../api/role'
+import { type ClusterTodo, useTodo } from '../../api/todo'
 import type { Cluster, FailureGroup, FailureGroups, Service } from '../../api/types'
 import { FilterBar } from '../../shared/list/FilterBar'
 import { NameField } from '../../shared/list/NameField'
 import { failedSourceAt, fixAt } from '../../shared/messages/fix'
 import { groupsAt, useFailureGroups } from '../../shared/messages/queries'
+import { involvesCode, remedyOf } from '../../shared/messages/remedy'
 import { errorText } from '../../shared/messages/words'
 import { messagesAt, traceAt } from '../../shared/router/behind'
 import { href, replace } from '../../shared/router/router'
+import { RemedyButton } from '../../shared/todo/RemedyButton'
+import type { Task } from '../../shared/todo/task'
+import { TaskDialog } from '../../shared/todo/TaskDialog'
 import { Missing } from '../../shared/ui/Missing'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { Gone } from './Gone'
-import { Discard } from '../../shared/messages/Discard'
 import { Head } from './Head'
-import { ResendDialog } from '../../shared/messages/Resend'
-
-interface Action { kind: 'resend' | 'discard'; group: FailureGroup }
 
 export function Groups({ cluster, service }: { cluster: Cluster; service: string | undefined }) {
   const groups = useFailureGroups(cluster, service ? { service } : {})
   const services = useServices(cluster.id).data
   const byName = useMemo(() => new Map(services?.map((one) => [one.name, one])), [services])
-  const [action, setAction] = useState<Action>()
-  const selection = action && { cluster, query: { cause: action.group.cause }, total: action.group.count, onClose: () => setAction(undefined) }
+  const todo = useTodo(cluster, 5_000)
+  const [task, setTask] = useState<Task>()
   return (
     <div className="page">
       <Head cluster={cluster} view="groups" service={service} command={{ cluster, words: ['messages', '--groups', service && '--service', service] }} />
@@ -45,14 +46,14 @@ export function Groups({ cluster, service }: { cluster: Cluster; service: string
             {found.partial && <div className="box warn small" role="status">{t('failures.partial')}</div>}
             {found.items.length === 0 ? <Empty found={found} service={service} /> : (
               <ul className="failure-groups" aria-label={t('failures.view')}>
-                {found.items.map((one) => <Group key={one.cause} cluster={cluster} group={one} source={byName.get(one.source_service ?? '')} start={(kind) => setAction({ kind, group: one })} />)}
+                {found.items.map((one) => <Group key={one.cause} todo={todo} group={one} source={byName.get(one.source_service ?? '')} start={setTask} />)}
               </ul>
             )}
             <Omitted found={found} />
           </>
         )}
       </Shown>
-      {selection && (action.kind === 'resend' ? <ResendDialog {...selection} /> : <Discard {...selection} />)}
+      {task && <TaskDialog task={task} onClose={() => setTask(undefined)} />}
     </div>
   )
 }
@@ -68,18 +69,20 @@ function Omitted({ found }: { found: FailureGroups }) {
 }
 
 interface GroupProps {
-  cluster: Cluster
+  todo: ClusterTodo
   group: FailureGroup
   /** The service that contains the failing line. */
   source: Service | undefined
-  start: (kind: Action['kind']) => void
+  start: (task: Task) => void
 }
 
-function Group({ cluster, group, source, start }: GroupProps) {
+function Group({ todo, group, source, start }: GroupProps) {
+  const { cluster } = todo
   const { cause, count, sample } = group
-  const fix = fixAt(cluster, source, sample.place, cause)
-  // An unavailable remote system is not a defect of the code.
-  const onlyResend = sample.code === 'outgoing_down'
+  const remedy = remedyOf(todo.items, sample, cause)
+  const fix = involvesCode(remedy) && fixAt(cluster, source, sample.place, cause)
+  const onlyResend = remedy === 'resend' || (remedy === 'fix' && !fix)
+  const selection = { query: { cause }, total: count }
   return (
     <li className="failure-group">
       <a className="failure-count" href={messagesAt(cluster.id, { cause })} aria-label={t('failures.show', { n: count })}><strong>{number(count)}</strong>{t('failures.unit', { n: count })}</a>
@@ -87,7 +90,7 @@ function Group({ cluster, group, source, start }: GroupProps) {
         <a className="failure-error" href={traceAt(cluster.id, sample.cid, { message: sample.id })} title={sample.error}>{errorText(sample.error) || t('failures.status', { status: String(sample.status) })}</a>
         <div className="failure-facts">
           {sample.service ? <a href={href(['c', cluster.id, 'services', sample.service])}>{sample.service}</a> : sample.channel && <a href={href(['c', cluster.id, 'd', 'channel', sample.channel])}>{sample.channel}</a>}
-          {sample.place && (source?.hash ? <a className="mono" href={failedSourceAt(cluster.id, source.name, sample.place, group.source_version, sample.cid)}>{sample.place}</a> : <code>{sample.place}</code>)}
+          {sample.place && !sample.records && (source?.hash ? <a className="mono" href={failedSourceAt(cluster.id, source.name, sample.place, group.source_version, sample.cid)}>{sample.place}</a> : <code>{sample.place}</code>)}
           {sample.code && <code>{sample.code}</code>}
           {count > 1 && <span>{t('failures.first')} <Ago at={group.first} /></span>}
           <span>{count > 1 && t('failures.last')} <Ago at={group.last} /></span>
@@ -95,9 +98,10 @@ function Group({ cluster, group, source, start }: GroupProps) {
       </div>
       {may(cluster, 'operator') && (
         <div className="row">
-          <Button variant="subtle" color="gray" onClick={() => start('discard')}>{t('messages.discard')}</Button>
-          <Button variant={onlyResend ? 'filled' : 'default'} onClick={() => start('resend')}>{t('messages.send')}</Button>
+          <Button variant="subtle" color="gray" onClick={() => start({ type: 'discard', cluster, selection })}>{t('messages.discard')}</Button>
+          <Button variant={onlyResend ? 'filled' : 'default'} onClick={() => start({ type: 'resend', cluster, selection })}>{t('messages.send')}</Button>
           {fix && <Button variant={onlyResend ? 'default' : 'filled'} component="a" href={fix} leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button>}
+          <RemedyButton todo={todo} message={sample} remedy={remedy} start={start} />
         </div>
       )}
     </li>

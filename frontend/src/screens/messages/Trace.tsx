@@ -5,11 +5,16 @@ import { Wrench } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
 import { useServices } from '../../api/queries'
 import { may, sees } from '../../api/role'
+import { useTodo } from '../../api/todo'
 import type { Cluster, Message, Trace } from '../../api/types'
 import { failedSourceAt, fixAt } from '../../shared/messages/fix'
 import { useTrace } from '../../shared/messages/queries'
+import { involvesCode, remedyOf } from '../../shared/messages/remedy'
 import { logsAt, runAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
+import { RemedyButton } from '../../shared/todo/RemedyButton'
+import type { Task } from '../../shared/todo/task'
+import { TaskDialog } from '../../shared/todo/TaskDialog'
 import { copyText } from '../../shared/ui/copy'
 import { Missing } from '../../shared/ui/Missing'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -34,6 +39,12 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
   const [correcting, setCorrecting] = useState<string>()
   const messages = trace.data?.messages ?? []
   const message = messages.find((one) => one.id === chosen) ?? messages.findLast((one) => one.dead_letter && chosen?.endsWith(one.dead_letter)) ?? messages.findLast((one) => one.outcome === 'failed' && !one.batch) ?? messages[0]
+  const todo = useTodo(cluster, 10_000)
+  const [task, setTask] = useState<Task>()
+  const remedy = message && needsAction(message) ? remedyOf(todo.items, message) : undefined
+  // The correction of a whole message has its own button, which then opens the new trace.
+  const correctsMessage = remedy === 'correct' && !message?.records
+  const hasOwnRemedy = remedy !== undefined && !involvesCode(remedy)
   const resendable = message && !message.run && may(cluster, 'operator')
   return (
     <div className="page">
@@ -45,12 +56,14 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
         <Button variant="default" component="a" href={logsAt(cluster.id, { cid })}>{t('trace.logs')}</Button>
         {message?.workflow && message.run && <Button component="a" href={runAt(cluster.id, message.workflow, message.run)}>{t('workflows.open')}</Button>}
         {resendable && needsAction(message) && <Button variant="default" onClick={() => setDiscarding(message.id)}>{t('messages.discard')}</Button>}
-        {resendable && isCorrectable(message) && <Button variant="default" onClick={() => setCorrecting(message.id)}>{t('correct.open')}</Button>}
-        {resendable && <Button variant={message.resolved ? 'default' : 'filled'} onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
+        {resendable && isCorrectable(message) && !(hasOwnRemedy && message.records) && <Button variant={correctsMessage ? 'filled' : 'default'} onClick={() => setCorrecting(message.id)}>{t('correct.open')}</Button>}
+        {resendable && <Button variant={message.resolved || (remedy && remedy !== 'resend') ? 'default' : 'filled'} onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
+        {resendable && hasOwnRemedy && !correctsMessage && <RemedyButton todo={todo} message={message} remedy={remedy} start={setTask} />}
       </PageHeader>
       <Shown of={trace} isNew>{(data) => <Known cluster={cluster} trace={data} message={message} />}</Shown>
       {sending && <ResendDialog cluster={cluster} ids={[sending]} onClose={() => setSending(undefined)} />}
       {correcting && <CorrectDialog cluster={cluster} id={correcting} onClose={() => setCorrecting(undefined)} />}
+      {task && <TaskDialog task={task} onClose={() => setTask(undefined)} />}
       {discarding && <Discard cluster={cluster} ids={[discarding]} onClose={() => setDiscarding(undefined)} />}
     </div>
   )
@@ -93,16 +106,17 @@ function Known({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
 /** Why it went wrong, and the line of source where it did. */
 function Fault({ cluster, trace, message }: { cluster: Cluster; trace: Trace; message: Message }) {
   const services = useServices(cluster.id).data
+  const remedy = remedyOf(useTodo(cluster).items, message)
   if (!message.error) return null
   const cause = causeOf(trace.spans, message.id)
   const at = cause?.place && cause.kind === 'service' ? { place: cause.place, service: cause.name, version: cause.version } : { place: message.place, service: message.service, version: message.version }
-  const fix = message.cause && fixAt(cluster, services?.find((one) => one.name === at.service), at.place, message.cause)
+  const fix = message.cause && involvesCode(remedy) && fixAt(cluster, services?.find((one) => one.name === at.service), at.place, message.cause)
   return (
     <div className={'box ' + (message.outcome === 'failed' && !message.resolved ? 'bad' : '')} role="status">
       <strong className="message-fault">{errorText(message.error)}</strong> {message.code && <code className="tag">{message.code}</code>}
       {cause?.error && cause.error !== message.error && <p style={{ margin: 'var(--sb-1) 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {errorText(cause.error)}</p>}
-      {at.place && at.service && <div>{t('messages.place')}: <a className="mono" href={failedSourceAt(cluster.id, at.service, at.place, at.version, message.cid)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
-      {fix && <div><Button component="a" href={fix} variant="default" mt="sm" td="none" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button></div>}
+      {at.place && at.service && !message.records && <div>{t('messages.place')}: <a className="mono" href={failedSourceAt(cluster.id, at.service, at.place, at.version, message.cid)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
+      {fix && <div><Button component="a" href={fix} variant={remedy === 'fix' ? 'filled' : 'default'} mt="sm" td="none" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button></div>}
     </div>
   )
 }

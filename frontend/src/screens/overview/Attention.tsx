@@ -7,7 +7,7 @@ import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 
 /** The findings of a cluster, or an all-clear. The status was read at the given time. */
-export function Attention({ cluster, status, at }: { cluster: Cluster; status: Status; at: string }) {
+export function Attention({ cluster, status, at, nothingToDo }: { cluster: Cluster; status: Status; at: string; nothingToDo: boolean }) {
   const { findings, omitted = 0, unchecked = [], state } = clusterHealth(status)
   const count = findings.length + omitted
   const stale = cluster.state !== 'up'
@@ -19,10 +19,11 @@ export function Attention({ cluster, status, at }: { cluster: Cluster; status: S
     </>
   )
   if (count === 0) {
+    const clear = nothingToDo ? 'overview.clear' : 'overview.healthy'
     return (
       <section className="panel overview-clear" data-stale={stale || undefined}>
         <CircleCheck size={16} aria-hidden />
-        <div><h2>{t(stale ? 'overview.clear.stale' : 'overview.clear')}</h2>{notes}</div>
+        <div><h2>{t(stale ? 'overview.clear.stale' : clear)}</h2>{notes}</div>
       </section>
     )
   }

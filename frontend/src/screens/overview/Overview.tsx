@@ -1,5 +1,7 @@
-// One cluster at a glance: what needs attention, its traffic, and its worst services.
+// One cluster at a glance: its decisions, its problems, its integrations and its traffic.
+import { lazy, Suspense } from 'react'
 import { useOverview, useStatus } from '../../api/status'
+import { countTodo, useTodo, useWaitingRollouts } from '../../api/todo'
 import type { Cluster, Status } from '../../api/types'
 import { useFigures } from '../../shared/chart/queries'
 import { usePageRange } from '../../shared/chart/range'
@@ -8,6 +10,7 @@ import { TrafficCharts } from '../../shared/chart/TrafficCharts'
 import { DemoTraffic } from '../../shared/demo/DemoTraffic'
 import { FirstStep } from '../../shared/demo/FirstStep'
 import { href } from '../../shared/router/router'
+import { rolloutsOf } from '../../shared/todo/describe'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -18,17 +21,26 @@ import { Notices } from './Notices'
 import './overview.css'
 import { WorstServices } from './WorstServices'
 
+const Decisions = lazy(() => import('./Decisions'))
+const Integrations = lazy(() => import('./Integrations'))
+
 export function ClusterHome({ cluster }: { cluster: Cluster }) {
   const known = useOverview(cluster)
   const reachable = cluster.state === 'up'
   const pending = useStatus(cluster.id, false) // observes the request of useOverview
+  const todo = useTodo(cluster, 10_000)
+  const waiting = useWaitingRollouts()
+  const rollouts = rolloutsOf(waiting.rollouts, cluster.id)
+  const count = countTodo([todo], { ...waiting, rollouts })
   return (
     <div className="page">
       <PageHeader title={cluster.name} help={known && <Summary cluster={cluster} status={known.status} />} />
-      {known && <Attention cluster={cluster} status={known.status} at={known.at} />}
+      {(count.n > 0 || (todo.coverage !== 'complete' && !count.loading)) && <Suspense><Decisions todo={todo} rollouts={rollouts} /></Suspense>}
+      {known && <Attention cluster={cluster} status={known.status} at={known.at} nothingToDo={count.n === 0 && count.exact} />}
       {known && <Notices status={known.status} />}
       {!known && (reachable ? <Shown of={pending}>{() => null}</Shown> : <p className="quiet">{t('overview.nothing')}</p>)}
       {reachable && <><FirstStep cluster={cluster} /><Files files={known?.status.files ?? []} /><DemoTraffic cluster={cluster} /></>}
+      {reachable && <Suspense><Integrations cluster={cluster} /></Suspense>}
       {reachable ? <Traffic cluster={cluster} /> : <p className="quiet">{t('overview.away')}</p>}
       {known && <Details cluster={cluster} status={known.status} at={known.at} />}
     </div>

@@ -6,6 +6,7 @@ import { runAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
 import { At, In } from '../../shared/ui/time'
+import { lookOf } from '../../shared/workflows/responses'
 import { optionalText, t } from '../../text'
 import type { Intent } from '../../shared/workflows/ActionDialog'
 import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered, retryingStep } from '../../shared/workflows/actions'
@@ -44,7 +45,8 @@ export function Status(props: Props) {
 /** Renders nothing unless the role and the run allow the action. */
 function Act({ cluster, run, onAct, preset, label, primary = false }: Props & { preset: Draft; label?: string; primary?: boolean }) {
   if (!offered(cluster, [run]).includes(preset.verb)) return null
-  return <Button variant={primary ? 'filled' : 'default'} onClick={() => onAct({ preset, runs: [run] })}>{label ?? t(`workflows.action.${preset.verb}`)}</Button>
+  const look = preset.signal === undefined ? { variant: primary ? 'filled' : 'default' } : lookOf(preset.signal, run.awaits ?? [])
+  return <Button {...look} onClick={() => onAct({ preset, runs: [run] })}>{label ?? t(`workflows.action.${preset.verb}`)}</Button>
 }
 
 function Waiting(props: Props) {
@@ -57,7 +59,7 @@ function Waiting(props: Props) {
       {reason === 'approval' && <p className={ask ? 'run-ask' : 'quiet'}>{ask ?? t('workflows.ask.hidden')}</p>}
       <p>{due ? <>{t(awaits ? 'workflows.timeout' : 'workflows.continues')} <In at={due} /> · <At at={due} /></> : t('workflows.noTimeout')}</p>
       <div className="row wrap">
-        {awaits?.map((signal) => <Act key={signal} {...props} preset={{ verb: 'signal', signal }} label={t('workflows.signal.send', { name: signal })} primary />)}
+        {awaits?.map((signal) => <Act key={signal} {...props} preset={{ verb: 'signal', signal, isResponse: reason === 'approval' }} label={t('workflows.signal.send', { name: signal })} />)}
         <Act {...props} preset={{ verb: 'extend' }} />
       </div>
     </div>

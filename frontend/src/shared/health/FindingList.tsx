@@ -1,5 +1,6 @@
 import { Button } from '@mantine/core'
 import { useState } from 'react'
+import { useTodo } from '../../api/todo'
 import type { Cluster, Finding } from '../../api/types'
 import { t } from '../../text'
 import { href } from '../router/router'
@@ -42,12 +43,13 @@ export function FindingList({ cluster, findings, omitted = 0, compact = false, l
 }
 
 function CompactRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
+  const { to } = actionOf(cluster, finding, useTodo(cluster).items)
   const title = titleOf(finding)
-  return <li><StatusBadge tone={severityTone(finding.severity)} iconOnly /><a className="cut" href={actionOf(cluster, finding).to} title={title}>{title}</a></li>
+  return <li><StatusBadge tone={severityTone(finding.severity)} iconOnly /><a className="cut" href={to} title={title}>{title}</a></li>
 }
 
 function FullRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
-  const { label, to } = actionOf(cluster, finding)
+  const { label, to } = actionOf(cluster, finding, useTodo(cluster).items)
   const title = titleOf(finding)
   const cause = causeOf(finding)
   return (

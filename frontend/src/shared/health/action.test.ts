@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Cluster } from '../../api/types'
+import type { Cluster, TodoItem } from '../../api/types'
 import { actionOf } from './action'
 import { causeOf, titleOf } from './describe'
 
@@ -43,4 +43,13 @@ it.each([
 
 it('names the planned work of a node', () => {
   expect(titleOf({ condition: 'node_down', kind: 'node', name: 'b', planned: 'upgrade', message: '' })).toBe('Node b is being upgraded')
+})
+
+it.each([
+  ['rejected_records', 'correct', 'Correct', '#/todo?cluster=x&service=a%2Fb'],
+  ['outcome', 'settle', 'Settle', '#/todo?cluster=x&service=a%2Fb'],
+  ['failed_messages', 'resend', 'Resend', '#/todo?cluster=x&service=a%2Fb'],
+  ['failed_messages', 'fix', 'Review and fix', '#/c/x/messages?view=groups&service=a%2Fb'],
+])('the action for unresolved messages follows the cause %s, %s', (kind, action, label, to) => {
+  expect(actionOf(cluster('operator'), { ...unresolved, message: '' }, [{ kind, action, service: 'a/b' } as TodoItem])).toEqual({ label, to })
 })

@@ -1,8 +1,9 @@
 // Where an operator goes to resolve a finding.
 import { sees } from '../../api/role'
-import type { Cluster } from '../../api/types'
-import { t } from '../../text'
-import { failedAt, messagesAt, runsAt } from '../router/behind'
+import { itemsOf } from '../../api/todo'
+import type { Cluster, TodoItem } from '../../api/types'
+import { optionalText, t } from '../../text'
+import { failedAt, messagesAt, runsAt, todoAt } from '../router/behind'
 import { href } from '../router/router'
 import type { Subject } from './describe'
 
@@ -25,11 +26,17 @@ export function objectAt(cluster: string, kind: string, name: string): string {
 const hasUnresolved = (cluster: Cluster, service: string): boolean =>
   cluster.status?.status.health?.findings.some((one) => one.condition === 'unresolved' && one.kind === 'service' && one.name === service) ?? false
 
+/** The kind of to-do item that resolves a condition. */
+const itemKinds: Readonly<Record<string, string>> = { unknown_outcome: 'outcome', input_changed: 'changed_input' }
+
 /** The action of a finding about failed messages or stopped runs. */
-function failuresAction(cluster: Cluster, { condition, kind, name }: Subject): Action | undefined {
+function failuresAction(cluster: Cluster, { condition, kind, name }: Subject, todo: readonly TodoItem[]): Action | undefined {
   const filter = kind === 'cluster' ? {} : { [kind]: name }
   const fixable = kind === 'service' && (condition === 'unresolved' || (condition === 'error_rate' && hasUnresolved(cluster, name)))
-  if (fixable) return { label: t('health.action.fix'), to: href(['c', cluster.id, 'messages'], { view: 'groups', service: name }) }
+  const listed = kind === 'service' ? itemsOf(todo, name).filter((one) => one.kind !== 'approval') : []
+  const item = listed.find((one) => one.kind === itemKinds[condition]) ?? (fixable ? listed[0] : undefined)
+  if (item && item.action !== 'fix') return { label: optionalText(`todo.action.${item.action}`) ?? t('todo.action.open'), to: todoAt(cluster.id, name) }
+  if (fixable) return { label: t(item ? 'health.action.fix' : 'health.action.failures'), to: href(['c', cluster.id, 'messages'], { view: 'groups', service: name }) }
   if (condition === 'unresolved') return { label: t('health.action.failures'), to: messagesAt(cluster.id, { unresolved: 'true', ...filter }) }
   if (condition === 'unknown_outcome') return { label: t('health.action.outcomes'), to: href(['c', cluster.id, 'outcomes']) }
   if (condition.startsWith('workflow_')) return { label: t('workflows.showRuns'), to: runsAt(cluster.id, { workflow: name, state: condition.replace('workflow_', '') }) }
@@ -39,11 +46,11 @@ function failuresAction(cluster: Cluster, { condition, kind, name }: Subject): A
   return undefined
 }
 
-/** The action of a finding, among those that the account's role allows. */
-export function actionOf(cluster: Cluster, subject: Subject): Action {
+/** The action of a finding, among those that the account's role allows. The cluster's to-do items name the cause of failures. */
+export function actionOf(cluster: Cluster, subject: Subject, todo: readonly TodoItem[] = []): Action {
   const { condition, kind, name } = subject
   const page = (...path: string[]) => href(['c', cluster.id, ...path])
-  const failures = sees(cluster, 'support') && failuresAction(cluster, subject)
+  const failures = sees(cluster, 'support') && failuresAction(cluster, subject, todo)
   if (failures) return failures
   if (condition.startsWith('backup_') && sees(cluster, 'admin')) return { label: t('health.action.backup'), to: page('backup') }
   if (condition === 'paused') return { label: t('resume.title'), to: page('resume') }

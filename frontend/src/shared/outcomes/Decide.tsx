@@ -1,5 +1,5 @@
 // Records whether one operation happened, and shows what became of its messages.
-import { Button, Checkbox, Textarea } from '@mantine/core'
+import { Button, Checkbox } from '@mantine/core'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
 import { readJSON } from '../../api/json'
@@ -9,6 +9,7 @@ import { causeText } from '../ui/Cause'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { Dialog } from '../ui/Dialog'
+import { noResult, ResultField } from '../ui/ResultField'
 import { Failed } from '../ui/states'
 import { t, time } from '../../text'
 import { businessKeys, decisionLabel, operation } from './labels'
@@ -26,7 +27,9 @@ function parsed(text: string): unknown {
 }
 
 export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; record: OnceRecord; verb: Verb; onClose: () => void }) {
-  const [text, setText] = useState('')
+  // A stored result is replaced, or could not be stored, so the user has to supply one.
+  const required = record.state === 'done' || record.warning !== undefined
+  const [text, setText] = useState(required ? '' : noResult)
   const [resend, setResend] = useState(true)
   const decide = useDecide(cluster.id, verb)
   if (decide.data) return <Decided cluster={cluster} record={record} decided={decide.data} onClose={onClose} />
@@ -34,7 +37,7 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
   const needsResult = verb === 'settle' && record.kind !== 'write'
   const completed = record.state === 'done'
   const force = completed || (needsResult && record.warning !== undefined)
-  const result = parsed(text)
+  const result = needsResult ? parsed(text) : undefined
   const conflict = decide.isError && problemOf(decide.error).status === 409
   return (
     <Confirm
@@ -45,12 +48,7 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
       <Operation record={record} />
       {record.warning && <p className="warn-text">{causeText(record.cause) ?? record.warning}</p>}
       <p>{t(completed ? `outcomes.${verb}.force` : `outcomes.${verb}.help`)}</p>
-      {needsResult && (
-        <Textarea
-          label={t('outcomes.result')} description={`${t('outcomes.result.help')} ${httpResult}`} rows={4} mb="sm" data-autofocus
-          value={text} onChange={(event) => setText(event.currentTarget.value)} error={text !== '' && result === undefined && t('outcomes.result.invalid')}
-        />
-      )}
+      {needsResult && <ResultField required={required} help={`${t('outcomes.result.help')} ${httpResult}`} value={text} invalid={text !== '' && result === undefined} onChange={setText} />}
       <Checkbox mb="sm" label={t('outcomes.resend')} checked={resend} onChange={(event) => setResend(event.currentTarget.checked)} />
       {decide.error && <Failed error={decide.error} />}
       {conflict && <p>{t('outcomes.conflict')}</p>}

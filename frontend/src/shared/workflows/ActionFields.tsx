@@ -1,6 +1,8 @@
 // What each action does, and the fields that it needs.
 import { Checkbox, NativeSelect, Radio, Textarea, TextInput } from '@mantine/core'
+import { useServices } from '../../api/queries'
 import type { Cluster, WorkflowEvent, WorkflowRun, WorkflowRunDetail } from '../../api/types'
+import { noResult, ResultField } from '../ui/ResultField'
 import { Failed } from '../ui/states'
 import { At } from '../ui/time'
 import { TimeInput } from '../ui/TimeInput'
@@ -19,7 +21,7 @@ interface Props {
 const forms = { signal: Signal, retry: Retry, settle: Settle, cancel: Cancel, resume: Resume, migrate: Migrate, rerun: Rerun, close: Close, extend: Extend }
 
 export function ActionFields(props: Props) {
-  const Form = forms[props.draft.verb]
+  const Form = props.draft.isResponse ? ApprovalResponse : forms[props.draft.verb]
   return <Form {...props} />
 }
 
@@ -29,6 +31,21 @@ function Json({ draft: { json = '' }, set, label, description }: Pick<Props, 'dr
       label={label} description={description} minRows={3} spellCheck={false} classNames={{ input: 'mono' }}
       value={json} onChange={(event) => set({ json: event.currentTarget.value })} error={isInvalid(json) && t('outcomes.result.invalid')}
     />
+  )
+}
+
+/** The response to an approval, which a button has already chosen. */
+function ApprovalResponse({ draft, runs, set }: Props) {
+  return (
+    <>
+      {runs[0]?.ask && <p className="run-ask">{runs[0].ask}</p>}
+      <div className="box"><strong>{t('workflows.signal.response', { name: draft.signal ?? '' })}</strong></div>
+      <details>
+        <summary>{t('workflows.signal.addData')}</summary>
+        <Json draft={draft} set={set} label={t('workflows.signal.data')} description={`${t('workflows.signal.example')} {"note": "OK"}`} />
+      </details>
+      <p className="quiet">{t('workflows.signal.help')}</p>
+    </>
   )
 }
 
@@ -60,15 +77,19 @@ function Retry({ draft, step, set }: Props) {
   )
 }
 
-function Settle({ draft, runs, step, set }: Props) {
-  const { happened, reason = '' } = draft
+function Settle({ cluster, draft, runs, step, set }: Props) {
+  const { happened, json = '', reason = '' } = draft
+  const services = useServices(cluster.id)
+  const service = services.data?.find((one) => one.name === step?.service)
+  // Nothing uses the result of an undo. A service that is not known may have an output schema.
+  const required = step?.kind !== 'undo' && (step?.status === 'too_large' || !service || service.output !== undefined)
   return (
     <>
-      <Radio.Group label={t('workflows.settle.question')} value={String(happened)} onChange={(value) => set({ happened: value === 'true' })}>
-        <Radio mt="xs" value="true" label={t('outcomes.settle')} description={t('workflows.settle.happened')} />
+      <Radio.Group label={t('workflows.settle.question')} value={String(happened)} onChange={(value) => set({ happened: value === 'true', json: required ? '' : noResult })}>
+        <Radio mt="xs" value="true" disabled={services.isLoading} label={t('outcomes.settle')} description={t('workflows.settle.happened')} />
         {step?.kind !== 'undo' && step?.status !== 'too_large' && <Radio mt="xs" value="false" label={t('workflows.settle.no')} description={t('workflows.settle.failed')} />}
       </Radio.Group>
-      {happened && <Json draft={draft} set={set} label={t('outcomes.result')} description={t('workflows.settle.result')} />}
+      {happened && <ResultField required={required} help={t('workflows.settle.result')} value={json} invalid={isInvalid(json)} onChange={(next) => set({ json: next })} />}
       {happened && runs.length > 1 && <div className="box warn">{t('workflows.settle.same', { n: runs.length })}</div>}
       {happened === false && <TextInput label={t('workflows.why')} required maxLength={500} value={reason} onChange={(event) => set({ reason: event.currentTarget.value })} />}
     </>

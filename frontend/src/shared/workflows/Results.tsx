@@ -27,6 +27,7 @@ export function Results({ cluster, verb, batch, progress, onClose }: { cluster: 
         <strong>{remaining > 0 ? processed : t(planned ? `workflows.${checked}.plan` : `workflows.done.${verb}`, { n: changed.length })}</strong>
         {' '}{planned ? t('workflows.migrate.dryRun') : unchanged.length > 0 && t('workflows.unchanged', { n: unchanged.length })}
       </p>
+      {!planned && unchanged.some((one) => one.code === 'conflict') && <div className="box warn" role="alert">{t(changed.length > 0 ? 'workflows.conflict' : 'todo.conflict')}</div>}
       {error && <><Failed error={error} /><p>{t('workflows.repeatable')}</p></>}
       {outcomes.length > 0 && <Outcomes cluster={cluster} outcomes={[...unchanged, ...changed.toSorted((a, b) => weight(b) - weight(a))]} planned={planned ? checked : undefined} />}
       <div className="row end">

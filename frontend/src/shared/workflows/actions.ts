@@ -59,6 +59,8 @@ export interface Draft {
   verb: Verb
   signal?: string
   signalID?: string
+  /** The signal responds to an approval, and cannot be changed in the dialog. */
+  isResponse?: boolean
   /** A signal's data or a step's result. */
   json?: string
   happened?: boolean | undefined

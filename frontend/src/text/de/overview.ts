@@ -26,6 +26,7 @@ export const overview = {
   'overview.files.records': 'Datensätze',
   'overview.files.rejected': 'Abgewiesen',
   'overview.files.starting': 'Wird gestartet',
+  'overview.healthy': 'Keine Probleme gefunden',
   'overview.lastKnown': 'Letzter bekannter Stand',
   'overview.leader': 'Leader',
   'overview.noProblems': 'Alle Definitionen sind aktiv',

@@ -43,5 +43,7 @@ export const window = {
   'window.settings': 'App-Optionen…',
   'window.smaller': 'Kleiner',
   'window.switch': 'Cluster wechseln…',
+  'window.todo': 'Neue Aufgabe auf {name}',
+  'window.todoMany': '{n} neue Aufgaben auf {name}',
   'window.view': 'Ansicht',
 } satisfies Record<keyof typeof en, Text>

@@ -25,6 +25,7 @@ export const overview = {
   'overview.files.records': 'Records',
   'overview.files.rejected': 'Rejected',
   'overview.files.starting': 'Starting',
+  'overview.healthy': 'No problems found',
   'overview.lastKnown': 'Last known state',
   'overview.leader': 'Leader',
   'overview.noProblems': 'All definitions are active',

@@ -42,5 +42,7 @@ export const window = {
   'window.settings': 'Preferences…',
   'window.smaller': 'Zoom out',
   'window.switch': 'Switch cluster…',
+  'window.todo': 'New to-do item on {name}',
+  'window.todoMany': '{n} new to-do items on {name}',
   'window.view': 'View',
 } satisfies Record<string, Text>

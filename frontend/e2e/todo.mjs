@@ -1,0 +1,108 @@
+// An operator completes an approval, an unknown outcome and failed messages in the to-do list.
+import assert from 'node:assert/strict'
+
+const code = `import { service, ServiceError, workflow } from "@signalbox/sdk";
+export const buy = workflow({ name: "todo.buy", id: (order: any) => order.no, run(w, order: any) {
+  return w.wait(["rejected", "approved"], { timeout: "72h", ask: "Buy <b>" + order.no + "</b>?" });
+} });
+export const pay = service({ name: "todo.pay", handle(ctx) {
+  ctx.once("todo/A1", () => { throw new ServiceError("todo.late", "no reply", 504); });
+} });
+export const book = service({ name: "todo.book", handle(ctx, input: any) {
+  if (typeof input.amount !== "number") throw new ServiceError("todo.amount", "the amount is not a number", 422);
+} });
+`
+
+const channelOf = (name) => ({ kind: 'channel', name, spec: { transport: 'topic', topic: { name }, service: name, attempts: 1 } })
+
+async function approvals({ page, step, look, at, api, button, heading, until }, post, card) {
+  const run = async (id) => (await api(`workflows/todo.buy/runs/${id}?content=false`)).body
+  const entry = (id) => card('approval').getByRole('listitem').filter({ hasText: `Buy <b>${id}</b>?` })
+  await step('the overview, the sidebar and the tab title show what waits', async () => {
+    await at('')
+    await page.getByRole('link', { name: 'Settle: todo.pay: 1 unknown outcome' }).waitFor()
+    await page.getByRole('link', { name: 'Decide: todo.buy: 2 approvals' }).waitFor()
+    await until(async () => Number(/^\((\d+)/.exec(await page.title())?.[1]) >= 3, 'the tab title counts the items')
+    await look('todo-overview')
+    await page.getByRole('navigation').getByRole('link', { name: /^To do/ }).click()
+    await heading('To do')
+  })
+  await step('an approval shows its question, and is completed in place', async () => {
+    await entry('P1').waitFor()
+    await look('todo')
+    await entry('P1').getByRole('button', { name: 'Send “approved”' }).click()
+    await page.getByRole('dialog').getByText('Buy <b>P1</b>?').waitFor()
+    await look('todo-approval')
+    await button('Send').click()
+    await until(async () => (await run('P1')).state === 'done', 'the run continues')
+  })
+  await step('a second response is explained as a conflict', async () => {
+    await entry('P2').getByRole('button', { name: 'Send “rejected”' }).click()
+    await page.getByText('Your response: “rejected”').waitFor()
+    await post('workflow-runs/signal', { runs: [{ workflow: 'todo.buy', id: 'P2' }], signal: 'approved' })
+    await button('Send').click()
+    await page.getByText('Another operator has probably acted first').waitFor()
+    await page.keyboard.press('Escape')
+    assert.deepEqual((await run('P2')).events.filter(({ kind }) => kind === 'signal').map(({ name }) => name), ['approved'])
+  })
+}
+
+async function messages({ page, step, look, at, button }, card) {
+  await step('the primary action of a group follows its cause', async () => {
+    await at('/messages?view=groups')
+    const group = (text) => page.locator('.failure-group', { hasText: text })
+    await group('todo.book').getByRole('button', { name: 'Correct…' }).waitFor()
+    await group('todo.pay').getByRole('link', { name: 'Settle' }).waitFor()
+    assert.equal(await page.getByRole('link', { name: 'Fix', exact: true }).count(), 0)
+    await group('todo.pay').getByRole('link', { name: 'Settle' }).click()
+  })
+  await step('an unknown outcome is settled without JSON, which completes its message', async () => {
+    await card('outcome').getByRole('button', { name: 'It happened' }).click()
+    await look('todo-settle')
+    await button('Record decision').click()
+    await page.locator('tr[data-outcome="done"]').waitFor()
+    await page.keyboard.press('Escape')
+    await button('Show all items').click()
+  })
+  await step('a message with bad data is corrected', async () => {
+    await card('failed_messages').getByRole('button', { name: 'Correct…' }).click()
+    await page.getByLabel('Corrected input').fill('{"amount": 12}')
+    await page.getByRole('dialog').locator('button[type="submit"]').click()
+    await card('failed_messages').waitFor({ state: 'detached' })
+  })
+}
+
+export default async function todo(kit) {
+  const { page, step, look, api, until } = kit
+  const up = await kit.cluster({ demo: false })
+  const id = await kit.add(up, 'Depot')
+  const post = async (path, body) => assert.ok((await api(path, { method: 'POST', body })).status < 300, path)
+  const card = (kind) => page.locator(`.todo-card[data-kind="${kind}"]`, { hasText: 'Depot' })
+  try {
+    await kit.on(id, async () => {
+      await post('deploy', { packages: [{ name: 'todo', files: { 'main.ts': { text: code } } }] })
+      await post('apply', { documents: [{ name: 'todo.json', text: JSON.stringify(['todo.pay', 'todo.book'].map(channelOf)) }] })
+      for (const no of ['P1', 'P2']) await post('services/todo.buy/invoke', { no })
+      for (const topic of ['todo.pay', 'todo.book']) await post(`topics/${topic}/publish`, { body: { amount: 'zwölf' } })
+      await until(async () => (await api('todo')).body.items.reduce((sum, one) => sum + one.count, 0) === 4, 'all four things wait')
+      await approvals(kit, post, card)
+      await messages(kit, card)
+    })
+    await step('an unreachable cluster does not count as having nothing to do', async () => {
+      await page.getByRole('combobox', { name: 'Cluster' }).selectOption(id)
+      await page.getByText('Nothing to do here').waitFor()
+      await up.stop()
+      await page.getByText('The cluster is unreachable, so its current items are unknown.').waitFor()
+      assert.equal(await page.getByText('Nothing to do').count(), 0)
+      await page.getByRole('img', { name: /there may be more/ }).waitFor()
+      await look('todo-unreachable')
+      await kit.home()
+      await kit.row(/Depot/).getByRole('link', { name: 'Unknown' }).waitFor()
+      await look('todo-home')
+    })
+  } finally {
+    await kit.home()
+    await kit.app(`clusters/${id}`, { method: 'DELETE' })
+    await up.stop()
+  }
+}

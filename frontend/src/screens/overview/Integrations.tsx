@@ -1,0 +1,47 @@
+// The cluster's integrations, those with a problem first. A cluster without any shows nothing.
+import { useQuery } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import * as api from '../../api/operations'
+import type { Cluster, IntegrationSummary, List } from '../../api/types'
+import { Mark } from '../../shared/records/Mark'
+import { href } from '../../shared/router/router'
+import { Panel } from '../../shared/ui/Panel'
+import { Ago } from '../../shared/ui/time'
+import { number, t } from '../../text'
+
+const shownRows = 5
+
+const isTroubled = ({ state, unresolved, failed = 0 }: IntegrationSummary): number => Number(state === 'blocked' || unresolved + failed > 0)
+
+export default function Integrations({ cluster }: { cluster: Cluster }): ReactNode {
+  const { data } = useQuery<List<IntegrationSummary>>({
+    queryKey: ['c', cluster.id, 'integrations'], refetchInterval: (query) => query.state.data !== undefined && 15_000,
+    queryFn: ({ signal }) => api.listIntegrations(cluster.id, {}, { signal }),
+  })
+  const items = data?.items.toSorted((a, b) => isTroubled(b) - isTroubled(a)) ?? []
+  if (items.length === 0) return null
+  const more = items.length - shownRows
+  return (
+    <Panel title={t('place.integrations')} actions={more > 0 && <a href={href(['c', cluster.id, 'integrations'])}>{t('todo.more', { n: more })}</a>}>
+      <table className="plain">
+        <thead>
+          <tr>
+            <th>{t('column.name')}</th><th>{t('integrations.state')}</th><th>{t('integrations.last')}</th>
+            <th className="right">{t('integrations.written')}</th><th className="right">{t('integrations.records')}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {items.slice(0, shownRows).map(({ name, state, last, total, unresolved }) => (
+            <tr key={name}>
+              <td><a href={href(['c', cluster.id, 'integrations', name])}>{name}</a></td>
+              <td><Mark state={state} /></td>
+              <td><Ago at={last?.started} /></td>
+              <td className="right">{number(total.written)}</td>
+              <td className="right">{number(unresolved)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Panel>
+  )
+}

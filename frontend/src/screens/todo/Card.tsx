@@ -1,0 +1,56 @@
+// One item of the list: its subject, cluster, age and deadline, and the parts that complete it.
+import { Button } from '@mantine/core'
+import type { ComponentType, ReactNode } from 'react'
+import { may, sees } from '../../api/role'
+import type { ClusterTodo } from '../../api/todo'
+import type { Rollout, TodoItem } from '../../api/types'
+import { href } from '../../shared/router/router'
+import { Age } from '../../shared/todo/Age'
+import { helpOf, rolloutTitle, titleOf, waitingTargets } from '../../shared/todo/describe'
+import type { Task } from '../../shared/todo/task'
+import { ClusterTile } from '../../shared/ui/ClusterTile'
+import { t } from '../../text'
+import { ChangedInput, FailedMessages, Outcomes, Records } from './Messages'
+import { JoinRequest, Other, Paused } from './Operations'
+import type { ItemProps } from './parts'
+import { Approvals, FailedRuns, ParkedRuns } from './Runs'
+
+const bodies: Readonly<Record<string, ComponentType<ItemProps>>> = {
+  approval: Approvals, outcome: Outcomes, parked_run: ParkedRuns, failed_runs: FailedRuns, rejected_records: Records,
+  changed_input: ChangedInput, failed_messages: FailedMessages, paused: Paused, join_request: JoinRequest,
+}
+
+export function ItemCard({ todo: { cluster, current }, item, start }: { todo: ClusterTodo; item: TodoItem; start: (task: Task) => void }): ReactNode {
+  const Body = bodies[item.kind] ?? Other
+  const title = titleOf(item)
+  return (
+    <article className="panel todo-card" data-kind={item.kind}>
+      <div className="row wrap">
+        <h2 className="grow">{title}</h2>
+        <a className="todo-cluster" href={href(['c', cluster.id])}><ClusterTile cluster={cluster} />{cluster.name}</a>
+        <Age since={item.since} due={item.due} />
+      </div>
+      <p className="quiet">{helpOf(item)}</p>
+      {!current && <p className="warn-text">{t('todo.outdated')}</p>}
+      {current && sees(cluster, 'support') && <Body cluster={cluster} item={item} start={start} acts={may(cluster, 'operator')} />}
+      {current && !may(cluster, item.role) && <p className="small quiet">{sees(cluster, item.role) ? t('todo.readOnly') : t('role.needs', { role: item.role })}</p>}
+    </article>
+  )
+}
+
+export function RolloutCard({ rollout }: { rollout: Rollout }): ReactNode {
+  const targets = waitingTargets(rollout)
+  const state = ['failed', 'unverified'].find((one) => !rollout.reverting && targets.some((target) => target.state === one))
+  const help = state === 'failed' ? 'todo.rollout.failed' : 'todo.rollout.unverified'
+  return (
+    <article className="panel todo-card" data-kind="rollout">
+      <div className="row wrap">
+        <h2 className="grow">{rolloutTitle(rollout)}</h2>
+        <span>{targets.slice(0, 3).map((one) => one.name).join(', ')}{targets.length > 3 && ` +${targets.length - 3}`}</span>
+        <Age since={rollout.created} />
+      </div>
+      <p className="quiet">{t(state ? help : 'todo.rollout.pending')}</p>
+      <div className="row end"><Button component="a" href={href(['rollouts', rollout.id])}>{t('todo.action.review')}</Button></div>
+    </article>
+  )
+}

@@ -1,0 +1,94 @@
+// The items about messages, records and their outcomes.
+import { Button } from '@mantine/core'
+import type { ReactNode } from 'react'
+import { useServices } from '../../api/queries'
+import { may } from '../../api/role'
+import type { OnceRecord, TodoRecord } from '../../api/types'
+import { fixAt } from '../../shared/messages/fix'
+import { errorText } from '../../shared/messages/words'
+import { businessKeys, decisionLabel, operation } from '../../shared/outcomes/labels'
+import { withLabels } from '../../shared/records/labels'
+import { editorAt, messagesAt, traceAt } from '../../shared/router/behind'
+import { href } from '../../shared/router/router'
+import type { Selection } from '../../shared/todo/task'
+import { t, time } from '../../text'
+import { Entries, type ItemProps, LinkButton } from './parts'
+import { useContent } from './queries'
+
+export function Outcomes({ cluster, item, start, acts }: ItemProps): ReactNode {
+  const content = useContent(cluster, item)
+  const entry = (listed: OnceRecord): ReactNode => {
+    const record = content.item?.outcomes?.find(({ key, version }) => key === listed.key && version === listed.version) ?? listed
+    return (
+      <li key={record.key}>
+        <div className="grow">
+          <code>{operation(record)}</code> {record.keys && businessKeys(record)}
+          <div className="row wrap small quiet">{time(record.at)}{record.cid && <a href={traceAt(cluster.id, record.cid)}>{t('workflows.message')}</a>}</div>
+        </div>
+        {acts && (['release', 'settle'] as const).map((verb) => (
+          <Button key={verb} variant="default" onClick={() => start({ type: 'outcome', cluster, record, verb })}>{decisionLabel(record, verb)}</Button>
+        ))}
+      </li>
+    )
+  }
+  return (
+    <>
+      {item.connection && <p>{t('outcomes.column.connection')}: <a href={href(['c', cluster.id, 'd', 'outgoing', item.connection])}>{item.connection}</a></p>}
+      <Entries total={item.count}>{item.outcomes?.map(entry) ?? []}</Entries>
+    </>
+  )
+}
+
+export function Records({ cluster, item, start, acts }: ItemProps): ReactNode {
+  const entry = ({ id, file, line, reason }: TodoRecord): ReactNode => (
+    <li key={id}>
+      <div className="grow">{withLabels(reason)}<div className="small quiet">{[file, t('todo.line', { n: line })].filter(Boolean).join(' · ')}</div></div>
+      {acts && <Button variant="subtle" color="gray" onClick={() => start({ type: 'discard', cluster, selection: { ids: [id] } })}>{t('messages.discard')}</Button>}
+      {acts && <Button onClick={() => start({ type: 'record', cluster, integration: item.subject, id, file })}>{t('correct.open')}</Button>}
+    </li>
+  )
+  return (
+    <>
+      <Entries total={item.count}>{item.records?.map(entry) ?? []}</Entries>
+      {item.count > 1 && <div className="row end"><LinkButton to={href(['c', cluster.id, 'integrations', item.subject])}>{t('todo.action.integration')}</LinkButton></div>}
+    </>
+  )
+}
+
+export function ChangedInput({ cluster, item: { subject, input } }: ItemProps): ReactNode {
+  return (
+    <>
+      {input && <p>{input.file && `${input.file} · `}{t('todo.missing', { names: input.missing.join(', ') })}</p>}
+      <div className="row wrap end">
+        <LinkButton to={href(['c', cluster.id, 'integrations', subject])}>{t('todo.action.integration')}</LinkButton>
+        {may(cluster, 'developer') && <LinkButton primary to={editorAt(cluster.id, subject, input?.id)}>{t('todo.action.edit')}</LinkButton>}
+      </div>
+    </>
+  )
+}
+
+export function FailedMessages({ cluster, item, start, acts }: ItemProps): ReactNode {
+  const { failure, messages, action } = item
+  const services = useServices(cluster.id).data
+  if (!failure) return null
+  const { cause, sample } = failure
+  // If the item names its messages, the others of the group wait for an unknown outcome.
+  const selection: Selection = messages ? { ids: messages.map((one) => one.id) } : { query: { cause }, total: item.count }
+  const next = messages?.[0] ?? sample
+  const orphaned = item.reason === 'orphaned'
+  const fix = action === 'fix' && !orphaned && fixAt(cluster, services?.find((one) => one.name === failure.source_service), sample.place, cause)
+  const corrects = action === 'correct'
+  return (
+    <>
+      <p><a href={traceAt(cluster.id, next.cid, { message: next.id })}>{errorText(item.detail) || t('failures.status', { status: String(sample.status) })}</a></p>
+      <div className="row wrap end">
+        <LinkButton to={messagesAt(cluster.id, { cause })}>{t('health.action.failures')}</LinkButton>
+        {acts && <Button variant="default" onClick={() => start({ type: 'discard', cluster, selection })}>{t('messages.discard')}</Button>}
+        {acts && <Button variant={fix || corrects || orphaned ? 'default' : 'filled'} onClick={() => start({ type: 'resend', cluster, selection })}>{t('messages.send')}</Button>}
+        {acts && corrects && <Button onClick={() => start({ type: 'correct', cluster, id: next.id })}>{t('correct.open')}</Button>}
+        {fix && <LinkButton primary to={fix}>{t('fix.open')}</LinkButton>}
+        {orphaned && <LinkButton primary to={href(['c', cluster.id, 'history'])}>{t('place.history')}</LinkButton>}
+      </div>
+    </>
+  )
+}

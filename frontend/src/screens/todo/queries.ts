@@ -1,0 +1,32 @@
+import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import * as api from '../../api/operations'
+import { sees } from '../../api/role'
+import { useTodo } from '../../api/todo'
+import type { Cluster, Role, TodoItem } from '../../api/types'
+import { useReadRole } from '../../shared/messages/queries'
+
+/** The versions of the entries that have content. */
+function versionsOf({ kind, id, runs = [], outcomes = [] }: TodoItem): string[] {
+  if (kind === 'approval') return runs.map((run) => `${id} ${run.id} ${run.version}`)
+  return outcomes.filter((one) => one.kind === 'write').map((one) => `${one.key} ${one.version}`)
+}
+
+export interface Content {
+  /** The item with its content. It can be older than the polled one, so entries must be matched by version. */
+  item: TodoItem | undefined
+  loading: boolean
+  error: Error | null
+  retry: () => void
+}
+
+/** Each read is audited, so all items of a cluster share one, which is repeated only when an entry with content changes. */
+export function useContent(cluster: Cluster, item: TodoItem): Content {
+  const readable = sees(cluster, useReadRole(cluster) as Role)
+  const versions = useTodo(cluster).items.flatMap(versionsOf)
+  const { data, isFetching, error, refetch } = useQuery({
+    queryKey: ['todo-content', cluster.id, cluster.signed_in_as, versions], enabled: readable && versionsOf(item).length > 0,
+    staleTime: Infinity, gcTime: 0, retry: false, placeholderData: keepPreviousData,
+    queryFn: ({ signal }) => api.listTodoWithContent(cluster.id, {}, { signal }),
+  })
+  return { item: data?.items.find((one) => one.id === item.id), loading: isFetching, error: readable ? error : null, retry: () => void refetch() }
+}

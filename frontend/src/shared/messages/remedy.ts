@@ -1,0 +1,29 @@
+// Which action resolves a failed message. The cluster decides that in its to-do list.
+import { itemsOf } from '../../api/todo'
+import type { Message, TodoItem } from '../../api/types'
+
+const remedies = ['correct', 'edit', 'settle', 'resend', 'fix'] as const
+export type Remedy = (typeof remedies)[number]
+
+/** `message` is an unresolved message, or the sample of the failure group `cause`. */
+export function remedyOf(items: readonly TodoItem[], message: Message, cause = message.cause): Remedy {
+  const own = itemsOf(items, message.service ?? '')
+  const has = (kind: string): boolean => own.some((one) => one.kind === kind)
+  if (message.records) return has('changed_input') && !has('rejected_records') ? 'edit' : 'correct'
+  const listed = items.find((one) => one.failure && one.failure.cause === cause)
+  const waits = own.some((one) => one.outcomes?.some(({ cid }) => cid === message.cid))
+  if (waits) return 'settle'
+  if (listed) return remedies.find((one) => one === listed.action) ?? 'resend'
+  // The list omits the messages that another item covers.
+  if (message.code === 'invalid_record') return has('changed_input') ? 'edit' : 'correct'
+  return has('outcome') ? 'settle' : remedyWithoutList(message)
+}
+
+/** For an older cluster, and until the list has the message. */
+function remedyWithoutList({ code }: Message): Remedy {
+  if (code === 'once.lost') return 'settle'
+  return code === 'outgoing_down' ? 'resend' : 'fix'
+}
+
+/** Whether a change of the code can help. A bad record must not lead to an integration's generated code. */
+export const involvesCode = (remedy: Remedy): boolean => remedy === 'fix' || remedy === 'resend'

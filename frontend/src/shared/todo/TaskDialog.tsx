@@ -1,0 +1,23 @@
+// The dialog of a task. Each is the one that the feature's own screen uses.
+import type { ReactNode } from 'react'
+import { ResumeSchedule } from '../backups/ResumeSchedule'
+import { CorrectDialog } from '../messages/Correct'
+import { Discard } from '../messages/Discard'
+import { ResendDialog } from '../messages/Resend'
+import { DecideJoin } from '../nodes/DecideJoin'
+import { Decide } from '../outcomes/Decide'
+import { CorrectListedRecord } from '../records/CorrectListedRecord'
+import { ListedRunsDialog } from '../workflows/ListedRunsDialog'
+import { ResumeJob } from './ResumeJob'
+import type { Task } from './task'
+
+export function TaskDialog({ task, onClose }: { task: Task; onClose: () => void }): ReactNode {
+  const { cluster } = task
+  if (task.type === 'runs') return <ListedRunsDialog {...task} onClose={onClose} />
+  if (task.type === 'outcome') return <Decide {...task} onClose={onClose} />
+  if (task.type === 'record') return <CorrectListedRecord {...task} onClose={onClose} />
+  if (task.type === 'correct') return <CorrectDialog stay {...task} onClose={onClose} />
+  if (task.type === 'join') return <DecideJoin {...task} onClose={onClose} />
+  if ('name' in task) return task.type === 'job' ? <ResumeJob {...task} onClose={onClose} /> : <ResumeSchedule {...task} onClose={onClose} />
+  return task.type === 'resend' ? <ResendDialog cluster={cluster} {...task.selection} onClose={onClose} /> : <Discard cluster={cluster} {...task.selection} onClose={onClose} />
+}
