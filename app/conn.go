@@ -61,6 +61,7 @@ type conn struct {
 
 	announce  func(Incidents) // nil without a window
 	incidents incidentTracker
+	todo      todoTracker
 
 	reports *reports // of panics, which it keeps from ending the app
 

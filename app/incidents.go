@@ -7,10 +7,11 @@ import (
 	"signalbox.internal/node/admin/client"
 )
 
-// Incidents are the alerts of one cluster that fired or were resolved since its last check.
+// Incidents are the alerts of one cluster that fired or were resolved since its last check, and its new to-do items.
 type Incidents struct {
 	ClusterID, ClusterName string
 	Fired, Resolved        []client.Alert
+	Todo                   []string // the subjects, which are names and never content
 }
 
 // incidentTracker decides which alerts cause a desktop notification: each incident once,

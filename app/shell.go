@@ -35,7 +35,7 @@ type Shell interface {
 	SetPage(p ShellPage) error
 	// Alert tells the user that clusters went down or came back.
 	Alert(a Alert)
-	// Announce notifies the user of a cluster's new and resolved alerts.
+	// Announce notifies the user of a cluster's new and resolved alerts, and of its new to-do items.
 	Announce(i Incidents)
 	// Resized tells that the page has another size.
 	Resized()

@@ -54,6 +54,7 @@ func (c *conn) watch(ctx context.Context) {
 		c.tellExpiry()
 		if up {
 			failures = 0
+			c.checkTodo(ctx)
 			if c.signedInNow() && c.looked() {
 				var again bool
 				if cursor, again = c.listen(ctx, cursor); again {

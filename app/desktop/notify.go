@@ -28,7 +28,7 @@ func (w *window) Alert(a app.Alert) {
 	}
 }
 
-// Announce reports a cluster's new and resolved alerts, with at most one notification for each group.
+// Announce reports a cluster's alerts and to-do items, with at most one notification for each group.
 func (w *window) Announce(i app.Incidents) {
 	for _, n := range w.current().incidentNotifications(i) {
 		w.send(n)
@@ -36,24 +36,28 @@ func (w *window) Announce(i app.Incidents) {
 }
 
 func (s settings) incidentNotifications(i app.Incidents) (out []notification) {
-	add := func(one, many string, alerts []client.Alert) {
-		if len(alerts) == 0 {
+	add := func(one, many string, lines []string) {
+		if len(lines) == 0 {
 			return
 		}
 		key := one
-		if len(alerts) > 1 {
+		if len(lines) > 1 {
 			key = many
 		}
-		var lines []string
-		for _, alert := range alerts {
-			lines = append(lines, alert.Message)
-		}
-		title := strings.NewReplacer("{name}", i.ClusterName, "{n}", strconv.Itoa(len(alerts))).Replace(s.text(key))
+		title := strings.NewReplacer("{name}", i.ClusterName, "{n}", strconv.Itoa(len(lines))).Replace(s.text(key))
 		out = append(out, notification{i.ClusterID, title, plain(strings.Join(lines, "\n"))})
 	}
-	add("window.fired", "window.firedMany", i.Fired)
-	add("window.resolved", "window.resolvedMany", i.Resolved)
+	add("window.fired", "window.firedMany", messagesOf(i.Fired))
+	add("window.resolved", "window.resolvedMany", messagesOf(i.Resolved))
+	add("window.todo", "window.todoMany", i.Todo)
 	return out
+}
+
+func messagesOf(alerts []client.Alert) (lines []string) {
+	for _, alert := range alerts {
+		lines = append(lines, alert.Message)
+	}
+	return lines
 }
 
 func (w *window) current() settings {

@@ -15,10 +15,12 @@ func TestIncidentNotifications(t *testing.T) {
 		ClusterID: "c1", ClusterName: "Plant {n}",
 		Fired:    []client.Alert{{Message: "erp is down"}, {Message: "<b>crm</b> is down"}},
 		Resolved: []client.Alert{{Message: "job nightly failed"}},
+		Todo:     []string{"orders.ship"},
 	})
 	want := []notification{
 		{"c1", "2 alerts on Plant {n}", plain("erp is down\n<b>crm</b> is down")},
 		{"c1", "Alarm auf Plant {n} behoben", "job nightly failed"},
+		{"c1", "New to-do item on Plant {n}", "orders.ship"},
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -44,6 +44,8 @@ func english() map[string]string {
 		"window.firedMany":    "{n} alerts on {name}",
 		"window.resolved":     "Alert resolved on {name}",
 		"window.resolvedMany": "{n} alerts resolved on {name}",
+		"window.todo":         "New to-do item on {name}",
+		"window.todoMany":     "{n} new to-do items on {name}",
 	}
 }
 
