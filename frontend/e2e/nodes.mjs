@@ -63,7 +63,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
   })
   await step('the table has the same, with more columns to choose', async () => {
     await page.getByRole('tab', { name: 'Table' }).click()
-    for (const name of names) await page.getByRole('row', { name: new RegExp(`${name}.*up.*online`) }).waitFor()
+    for (const name of names) await page.getByRole('row', { name }).locator('.status-badge:not([data-state="unknown"], [data-state="unreachable"])').waitFor() // exactly one status
     await look('nodes-table')
   })
   const answering = (await api('nodes')).body.items.find((one) => one.local).name

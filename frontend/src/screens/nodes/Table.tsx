@@ -65,7 +65,7 @@ function columnsOf({ cluster, topology: { nodes }, revision, ask }: Props, findi
   const behind = (row: Node) => lag(row, nodes, revision)
   const columns: ShownColumn<Node>[] = [
     { id: 'name', title: t('column.node'), standard: true, value: (row) => row.name, least: 230, show: (row) => <>{row.name} <NodeTags node={row} /></> },
-    { id: 'state', title: t('column.state'), standard: true, value: (row) => nodeStatusText({ node: row, findings: findings.get(row.name) }, complete), width: 210, show: (row) => <NodeStatus node={row} findings={findings.get(row.name)} /> },
+    { id: 'state', title: t('column.state'), standard: true, value: (row) => nodeStatusText({ node: row, findings: findings.get(row.name) }, complete), width: 150, show: (row) => <NodeStatus node={row} findings={findings.get(row.name)} /> },
     { id: 'since', title: t('column.since'), standard: true, value: (row) => row.since, width: 88, show: (row) => <For at={row.since} /> },
     { id: 'heard', title: t('node.heard'), value: (row) => row.heard, width: 86, show: (row) => (row.local ? '' : <Ago at={row.heard} />) },
     { id: 'rotation', title: t('node.rotation'), value: rotationOf, width: 110 },
