@@ -12,12 +12,16 @@ import (
 // portStep lies between the ports of one node and the next.
 const portStep = 10
 
+// discoveryPort is the UDP port of package discovery. It follows the default gossip port, and is free until a
+// search for hosts starts.
+const discoveryPort = "7947"
+
 // addresses chooses the addresses of nodes of one box, none twice.
 type addresses struct{ taken map[string]bool }
 
 // newAddresses knows those that the nodes of the box have in their settings.
 func newAddresses(b command.Box) *addresses {
-	s := &addresses{taken: map[string]bool{}}
+	s := &addresses{taken: map[string]bool{discoveryPort: true}}
 	for _, dir := range b.Folders {
 		if cfg, _, err := config.Load(dir, nil, nil); err == nil {
 			for _, a := range []string{cfg.Traffic, cfg.Control, cfg.Gossip} {
