@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-//go:embed packages definitions samples
+//go:embed packages definitions integrations samples
 var files embed.FS
 
 // Package is a package of services as the deploy command would read it from a folder.
@@ -46,7 +46,8 @@ func Packages() ([]Package, error) {
 		}
 		out = append(out, p)
 	}
-	return out, nil
+	generated, _, err := generateIntegration()
+	return append(out, generated), err
 }
 
 // isPartnerURL says whether text is an address of HTTP that a definition can quote.
@@ -74,7 +75,8 @@ func Documents(partnerURL string) ([]odb.Document, error) {
 		}
 		docs = append(docs, found...)
 	}
-	return docs, nil
+	_, generated, err := generateIntegration()
+	return append(docs, generated...), err
 }
 
 // documents reads one file of definitions, with values in place of {{.Name}}.

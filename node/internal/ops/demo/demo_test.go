@@ -58,8 +58,8 @@ func TestDocumentsPlan(t *testing.T) {
 		count[c.Kind]++
 		names[c.Kind+"/"+c.Name] = true
 	}
-	if count["channel"] != 9 || count["outgoing"] != 3 || count["security"] != 2 || count["job"] != 3 || len(plan) != 17 {
-		t.Errorf("the plan creates %v, want 9 channels, 3 outgoings, 2 securities and 3 jobs", count)
+	if count["channel"] != 10 || count["outgoing"] != 4 || count["security"] != 2 || count["job"] != 3 || len(plan) != 19 {
+		t.Errorf("the plan creates %v, want 10 channels, 4 outgoings, 2 securities and 3 jobs", count)
 	}
 	services := declaredServices(t)
 	for _, c := range plan {

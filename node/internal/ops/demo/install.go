@@ -201,21 +201,34 @@ func (d *Demo) installPackages(ctx context.Context, actor odb.Actor) error {
 		deployed[s.S.Package] = true
 	}
 	pkgs = slices.DeleteFunc(pkgs, func(p Package) bool { return deployed[p.Name] })
+	if d.deploy(ctx, actor, pkgs) == nil {
+		return nil
+	}
+	// During a rolling upgrade, the cluster can reject the workflow and the integration. A later start installs them.
+	optional := func(p Package) bool { return p.Name == workflowPackage || p.Name == integrationPackage }
+	if err := d.deploy(ctx, actor, slices.DeleteFunc(slices.Clone(pkgs), optional)); err != nil {
+		return err
+	}
+	for _, p := range pkgs {
+		if optional(p) {
+			_ = d.deploy(ctx, actor, []Package{p}) //nolint:errcheck // see above
+		}
+	}
+	return nil
+}
+
+// deploy deploys packages in one revision, and starts the workflow if it is among them.
+func (d *Demo) deploy(ctx context.Context, actor odb.Actor, pkgs []Package) error {
 	if len(pkgs) == 0 {
 		return nil
 	}
-	const reason = "install the demo"
-	err = d.cfg.Deploy(ctx, actor, reason, pkgs)
-	others := slices.DeleteFunc(slices.Clone(pkgs), func(p Package) bool { return p.Name == workflowPackage })
-	switch {
-	case len(others) == len(pkgs):
+	if err := d.cfg.Deploy(ctx, actor, "install the demo", pkgs); err != nil {
 		return err
-	case err == nil:
-		d.startRun(ctx)
-	case len(others) > 0:
-		return d.cfg.Deploy(ctx, actor, reason, others)
 	}
-	return nil // during a rolling upgrade, the cluster rejects the workflow; a later start installs it
+	if slices.ContainsFunc(pkgs, func(p Package) bool { return p.Name == workflowPackage }) {
+		d.startRun(ctx)
+	}
+	return nil
 }
 
 // startRun starts a run that waits for an approval.

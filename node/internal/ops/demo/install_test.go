@@ -34,7 +34,7 @@ func TestConnectionsAreCreatedBeforeTheCode(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer d.Close()
-	err, want := d.Install(t.Context()), []string{"demo.db", "demo.generator", "demo.partner"}
+	err, want := d.Install(t.Context()), []string{"demo.db", "demo.generator", "demo.inbox", "demo.partner"}
 	if slices.Sort(created); !errors.Is(err, errDeploying) || !slices.Equal(created, want) {
 		t.Errorf("created %q before %v; want %q before the deployment", created, err, want)
 	}

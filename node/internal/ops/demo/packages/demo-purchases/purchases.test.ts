@@ -9,8 +9,14 @@ test("orders a purchase that is approved after three days", () => {
   expect(run.result).toEqual({ ordered: "Label printer", approvedBy: "ala" });
 });
 
+test("ends normally when the purchase is rejected", () => {
+  const ctx = fakeCtx({ invoke });
+  expect(runWorkflow(approve, purchase, ctx, { signals: [{ name: "rejected", after: "1h" }] }).state).toBe("done");
+  expect(ctx.kv.get("demo:purchase:PR-1")).toBe(undefined);
+});
+
 test("releases the budget without a decision", () => {
   const ctx = fakeCtx({ invoke });
-  expect(runWorkflow(approve, purchase, ctx).state).toBe("failed");
+  expect(runWorkflow(approve, purchase, ctx).result).toEqual({ declined: "there was no decision within 30 days" });
   expect(ctx.kv.get("demo:purchase:PR-1")).toBe(undefined);
 });

@@ -7,12 +7,18 @@ export const approve = workflow({
   doc: "Reserves the budget for a purchase, and orders it if it is approved within 30 days.",
   input: Purchase,
   id: (purchase) => purchase.no,
+  signals: { approved: t.any(), rejected: t.any() },
 
   run(w, purchase) {
-    w.step("reserve", reserve, purchase, { undo: release, lost: "again" });
-    const signal = w.wait(["approved", "rejected"], { timeout: "30d" });
-    if (signal?.name !== "approved") w.fail(signal === null ? "there was no decision within 30 days" : "the purchase was rejected");
-    return { ...w.step("order", order, purchase), approvedBy: signal?.by };
+    const reserved = w.step("reserve", reserve, purchase, { undo: release, lost: "again" });
+    const ask = `Approve the purchase ${purchase.no}: ${purchase.item} for EUR ${purchase.amount}?`;
+    const signal = w.wait(["approved", "rejected"], { timeout: "30d", ask });
+    if (signal?.name !== "approved") {
+      // This is a normal outcome. w.fail would report it as a problem.
+      w.step("release", release, { input: purchase, result: reserved }, { lost: "again" });
+      return { declined: signal === null ? "there was no decision within 30 days" : "the purchase was rejected" };
+    }
+    return { ...w.step("order", order, purchase), approvedBy: signal.by };
   },
 });
 
