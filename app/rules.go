@@ -19,6 +19,7 @@ func rules() []rule {
 		{"POST", "/backups/*/run", changesIt, false},
 		{"POST", "/channels/preview", reads, false},
 		{"POST", "/channels/register-list", reads, false},
+		{"POST", "/channels/*/send", destructive, false},
 		{"POST", "/claim-code", changesIt, false},
 		{"POST", "/connections/describe-wsdl", reads, false},
 		{"POST", "/connections/test", reads, false},

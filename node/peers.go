@@ -70,6 +70,7 @@ func (n *Node) peerRoutes() http.Handler {
 	n.state.Handle(mux)
 	n.topics.Handle(mux)
 	n.channelView().Handle(mux)
+	n.sender().Handle(mux)
 	n.secretSync.Handle(mux)
 	n.gossipSync.Handle(mux)
 	n.replacement.Handle(mux)

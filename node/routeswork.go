@@ -6,6 +6,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/generatoradmin"
 	"signalbox.internal/node/internal/integration/integrationadmin"
+	"signalbox.internal/node/internal/ops/send/sendadmin"
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
@@ -53,6 +54,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			Services:  n.registry,
 			Consumers: n.cluster.Consumers,
 		}.Routes(),
+		sendadmin.Handlers{Sender: n.sender()}.Routes(),
 		generatoradmin.Handlers{}.Routes(),
 		n.invocations.Routes(),
 		n.integrationHandlers(env, jobs).Routes(),

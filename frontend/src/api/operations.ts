@@ -30,6 +30,7 @@ import type {
   Certificates,
   ChangePassword,
   ChannelFiles,
+  ChannelMessage,
   CheckReport,
   CheckRequest,
   CheckedPackage,
@@ -90,6 +91,8 @@ import type {
   IntegrationPreview,
   IntegrationPreviewRequest,
   IntegrationRejectedRecords,
+  IntegrationRows,
+  IntegrationSampleFile,
   IntegrationSaveRequest,
   IntegrationSaved,
   IntegrationSummary,
@@ -177,6 +180,7 @@ import type {
   Schedule,
   SecondFactor,
   Secrets,
+  SentMessage,
   Service,
   SetKeyValue,
   SetRotation,
@@ -800,6 +804,17 @@ export const listGossipKeys = /* @__PURE__ */ operation<Record<string, never>, L
 /** List the identity providers that users can sign in with. No authentication required. */
 export const listIdentityProviders = /* @__PURE__ */ operation<Record<string, never>, List<IdentityProvider>>('GET', '/identity-providers')
 
+/** Read rows from a table that an integration writes, with a read-only query. Requires the permission to read message content. */
+export const listIntegrationRows = /* @__PURE__ */ operation<{
+  name: string
+  /** name of a table target; default: the first */
+  target?: string
+  /** include only rows with this value in the key column */
+  key?: string
+  /** maximum number of rows; default 100, at most 1000 */
+  limit?: number
+}, IntegrationRows>('GET', '/integrations/{name}/rows')
+
 /** Get the latest runs of an integration on all nodes, and its total counts. */
 export const listIntegrationRuns = /* @__PURE__ */ operation<{
   name: string
@@ -1364,6 +1379,12 @@ export const scheduleLoad = /* @__PURE__ */ operation<{
   days?: number
 }, List<HourLoad>>('GET', '/schedule/load')
 
+/** Send a real message through an HTTP, file or topic channel. A request must pass the channel's security. A file is written to the channel's folder, and never replaces another. */
+export const sendMessage = /* @__PURE__ */ operation<{
+  name: string
+  body: ChannelMessage
+}, SentMessage>('POST', '/channels/{name}/send')
+
 /** Set the ODB's retention policy. Nodes remove expired data automatically every hour. */
 export const setRetention = /* @__PURE__ */ operation<{
   body: RetentionChange
@@ -1406,6 +1427,11 @@ export const showDefinition = /* @__PURE__ */ operation<{
 export const showIntegration = /* @__PURE__ */ operation<{
   name: string
 }, IntegrationSummary>('GET', '/integrations/{name}')
+
+/** Get the sample that is stored with an integration, as a file or body for its channel. */
+export const showIntegrationSample = /* @__PURE__ */ operation<{
+  name: string
+}, IntegrationSampleFile>('GET', '/integrations/{name}/sample')
 
 /** Get the result of an asynchronous call by correlation ID. The node that ran the call retains the result for 15 minutes, for the caller and for developers who may read message content. */
 export const showInvocation = /* @__PURE__ */ operation<{

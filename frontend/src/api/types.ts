@@ -6182,6 +6182,64 @@ export interface IntegrationCode {
   files: Record<string, File>;
 }
 
+/** SampleFile is an integration's stored sample in the format of its source. */
+export interface IntegrationSampleFile {
+  /** a file name for the channel's pattern */
+  name?: string;
+  content_type?: string;
+  /** absent if no sample is stored, or if its records cannot be written in the source's format */
+  content?: string;
+}
+
+/** Rows is the current content of a target's table. It includes rows that others wrote. */
+export interface IntegrationRows {
+  /** the names of all table targets */
+  targets: string[];
+  target: string;
+  table: string;
+  /** the table does not exist */
+  missing?: boolean;
+  /** the column that the parameter key filters */
+  key?: string;
+  /** those that the target writes */
+  columns: string[];
+  /** highest key first; NULL is empty, and a value is truncated to 500 bytes */
+  rows: string[][];
+  /** the table has further rows */
+  more?: boolean;
+}
+
+/** ChannelMessage is a request, a file or a topic's message. */
+export interface ChannelMessage {
+  /** the body or the file; at most 10 MiB */
+  content?: string;
+  /** for a file channel: the name, without a folder */
+  file?: string;
+  /** for HTTP; default: the channel's method, or POST for ANY */
+  method?: string;
+  /** for HTTP, with the query; default: the channel's path */
+  path?: string;
+  /** for HTTP, including the credential that the channel requires */
+  headers?: Record<string, string>;
+}
+
+/** SentMessage is the result of [SendMessage]. */
+export interface SentMessage {
+  /** the node's time before it sent the message */
+  at: string;
+  /** correlation ID; absent for a file, which gets one when the channel reads it */
+  cid?: string;
+  file?: string;
+  /** the node that wrote the file */
+  node?: string;
+  /** of the HTTP response; 400 or more if the channel or the service rejected the request */
+  status?: number;
+  content_type?: string;
+  /** the first 1 MiB of the response's body */
+  response?: string;
+  truncated?: boolean;
+}
+
 /** TodoList is what waits for a person in one cluster. */
 export interface TodoList {
   /** at most 200: those with a deadline first, then the oldest */
@@ -6649,6 +6707,10 @@ export const Code = {
   VaultLocked: "vault_locked",
   Vault: "vault",
   NotHere: "not_here",
+  Paused: "send_paused",
+  FileName: "send_file_name",
+  FileExists: "send_file_exists",
+  OtherPath: "send_other_path",
 } as const;
 /** Text holds the texts that clients recognize. */
 export const Text = {

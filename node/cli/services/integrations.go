@@ -34,6 +34,8 @@ channels and jobs that call it. The counts are totals of all its runs.`,
 	}
 	cmd.AddCommand(
 		newIntegrationRuns(a),
+		newIntegrationRows(a),
+		newIntegrationSample(a),
 		a.integrationAction("pause", "Pause an integration's channels and jobs", "paused", (*client.Client).PauseIntegration),
 		a.integrationAction("resume", "Resume a paused integration", "resumed", (*client.Client).ResumeIntegration),
 		a.integrationAction("run", "Start an integration's job, or poll its source now", "started", (*client.Client).RunIntegration),

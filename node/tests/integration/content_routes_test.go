@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/channels"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
@@ -116,7 +117,8 @@ func (s *site) reads(w markedWork) map[string][]request {
 		}),
 	}
 	for fill, ids := range map[string]string{
-		"stock":          "showIntegration openIntegration listIntegrationRuns listRejectedRecords listChannelFiles",
+		"stock":          "showIntegration openIntegration listIntegrationRuns listRejectedRecords listChannelFiles showIntegrationSample",
+		"rows":           "listIntegrationRows",
 		"accept":         "showService listVersions showSource listCalls",
 		"nightly":        "showJob nextOfJob",
 		"channel/accept": "showDefinition listReferences definitionHistory",
@@ -155,6 +157,7 @@ func (s *site) actions(w markedWork) []action {
 	empty := struct{}{}
 	return []action{
 		{"invoke", []request{{fill: "accept", body: empty}}},
+		{"sendMessage", []request{{fill: "accept", body: channels.ChannelMessage{Content: []byte("{}"), Headers: map[string]string{"Content-Type": "application/json"}}}}},
 		{"publish", []request{{fill: "queue", body: api.Publish{Body: []byte("{}")}}}},
 		{"runJob", []request{{fill: "nightly", body: empty}}},
 		{"pauseJob", []request{{fill: "nightly", body: empty}}},

@@ -133,6 +133,8 @@ func (s *site) startMarkedRuns() {
 // dropMarkedFiles leaves a rejected record and a changed input.
 func (s *site) dropMarkedFiles(work *markedWork) {
 	s.t.Helper()
+	s.Apply("{kind: outgoing, name: rows, spec: {type: sql, driver: sqlite, database: rows.sqlite}}")
+	s.deploy("rows")
 	changes := []string{"NAME", "stock", "{path: qty}", "{path: qty}, {path: note}"}
 	s.deployStock("stock", nil, changes...)
 	s.drop("a.csv", "sku,qty,note\nKEY-record,x,MARK-record\nA,1,\nB,2,\n")

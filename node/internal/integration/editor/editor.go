@@ -18,6 +18,7 @@ import (
 type Trials interface {
 	PreviewIntegration(ctx context.Context, p trial.IntegrationPreview) (trial.SampleResult, error)
 	Query(ctx context.Context, connection, sql string, params map[string]any, rows any) error
+	Read(ctx context.Context, connection, sql string, params map[string]any, rows any) error
 }
 
 // Editor handles one request. Its methods may modify their arguments. A failure that the user can correct is part of

@@ -63,6 +63,8 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(integrations.DeleteIntegration, h.deleteIntegration),
 		endpoint.Handle(integrations.ListIntegrationRuns, h.listIntegrationRuns),
 		endpoint.Handle(integrations.ListRejectedRecords, h.listRejectedRecords),
+		endpoint.Handle(integrations.ShowIntegrationSample, h.showIntegrationSample),
+		endpoint.Handle(integrations.ListIntegrationRows, h.listIntegrationRows),
 		endpoint.Handle(integrations.StarterCode, starterCode),
 	}
 }

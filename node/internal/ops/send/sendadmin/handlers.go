@@ -1,0 +1,43 @@
+// Package sendadmin handles the admin operation that sends a message through a channel.
+package sendadmin
+
+import (
+	"errors"
+	"strconv"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/send"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/odb"
+)
+
+// Handlers has what the operation needs.
+type Handlers struct {
+	Sender send.Sender
+}
+
+// Routes returns the operation with its handler.
+func (h Handlers) Routes() []endpoint.Route {
+	return []endpoint.Route{endpoint.Handle(channels.SendMessage, h.sendMessage)}
+}
+
+// sendMessage audits neither the path nor the headers, which can contain credentials.
+func (h Handlers) sendMessage(c *endpoint.Call, in wire.NameAndBody[channels.ChannelMessage]) (channels.SentMessage, error) {
+	at := c.Env.Now().UTC()
+	out, err := h.Sender.Send(c.Context(), send.Request{ChannelMessage: in.Body, Channel: odb.CleanName(in.Name), CID: c.CID(), Remote: c.RemoteAddr})
+	if problem, ok := errors.AsType[*api.Problem](err); ok {
+		problem.Detail = c.Env.Mask(problem.Detail)
+	}
+	if err != nil {
+		return out, err
+	}
+	status := ""
+	if out.Status != 0 {
+		status = strconv.Itoa(out.Status)
+	}
+	c.Audit("message sent", "bytes", len(in.Body.Content), "file", out.File, "status", status)
+	out.At = at
+	return out, nil
+}

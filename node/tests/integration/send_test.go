@@ -1,0 +1,148 @@
+package integration_test
+
+import (
+	"errors"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/odb"
+)
+
+func (s *site) send(channel string, m channels.ChannelMessage) (channels.SentMessage, error) {
+	return client.Call(s.t.Context(), s.API, channels.SendMessage, wire.NameAndBody[channels.ChannelMessage]{Name: channel, Body: m})
+}
+
+func (s *site) wantUnsent(channel string, m channels.ChannelMessage, code string) {
+	s.t.Helper()
+	_, err := s.send(channel, m)
+	if problem, ok := errors.AsType[*api.Problem](err); !ok || problem.Code != code {
+		s.t.Errorf("sending %q%s to %s: got %v; want the code %s", m.File, m.Path, channel, err, code)
+	}
+}
+
+func (s *site) tableRows(in integrations.RowsInput) integrations.Rows {
+	s.t.Helper()
+	in.Name = s.name
+	return kittest.Must(client.Call(s.t.Context(), s.API, integrations.ListIntegrationRows, in))(s.t)
+}
+
+func TestTryTheDemo(t *testing.T) {
+	t.Parallel()
+	s := newSiteWith(t, nodetest.Options{Demo: true})
+	s.name = "demo-stock"
+	s.sub("requests", (*site).sendRequests)
+	s.sub("sample", (*site).sendSample)
+	s.sub("files", func(s *site) { s.sendFiles("demo.inbox", filepath.Join(s.Dir, "files", "demo-inbox")) })
+	s.sub("sftp", func(s *site) {
+		s.useSFTP()
+		s.sendFiles("sftp", s.in)
+	})
+	s.sub("roles", (*site).sendWithRoles)
+	s.sub("approval", (*site).rejectPurchase)
+}
+
+func (s *site) sendRequests() {
+	const whoami, key = "demo.secure.whoami", "demo-key-12345"
+	status := func(channel string, m channels.ChannelMessage) int {
+		return kittest.Must(s.send(channel, m))(s.t).Status
+	}
+	s.equal("without a credential", status(whoami, channels.ChannelMessage{}), http.StatusUnauthorized)
+	sent := kittest.Must(s.send(whoami, channels.ChannelMessage{Headers: map[string]string{"X-API-Key": key}}))(s.t)
+	kittest.WantText(s.t, string(sent.Response), "demo-app")
+	entries := kittest.JSON(s.t, kittest.Must(s.API.Audit(s.t.Context(), client.AuditQuery{Action: "sendMessage"}))(s.t))
+	kittest.WantText(s.t, entries, "channel/"+whoami, "status 200")
+	s.equal("the audit log has the key", strings.Contains(entries, key), false)
+
+	s.wantUnsent(whoami, channels.ChannelMessage{Path: "/demo/orders"}, channels.CodeOtherPath)
+	s.wantUnsent("demo.orders.get", channels.ChannelMessage{}, channels.CodeOtherPath)
+	s.wantUnsent(whoami, channels.ChannelMessage{Headers: map[string]string{"X-Forwarded-For": "192.0.2.1"}}, api.CodeInvalid)
+	s.wantUnsent("demo.orders.queued", channels.ChannelMessage{Content: []byte("{")}, api.CodeInvalid)
+	s.Apply("{kind: channel, name: closed, spec: {path: /closed, service: demo.whoami, allow_ips: [192.0.2.1]}}")
+	s.equal("from another address", status("closed", channels.ChannelMessage{}), http.StatusForbidden)
+
+	order := s.read("..", "..", "internal", "ops", "demo", "samples", "order.json")
+	sent = kittest.Must(s.send("demo.orders.create", channels.ChannelMessage{Content: []byte(order), Headers: map[string]string{"Content-Type": "application/json"}}))(s.t)
+	s.equal("the order", sent.Status, http.StatusCreated)
+	kittest.Must(s.send("demo.orders.queued", channels.ChannelMessage{Content: []byte(strings.Replace(order, "PO-1002", "PO-7", 1))}))(s.t)
+	testkit.Eventually(s.t, "the queued order is stored, and the first has a trace", func() bool {
+		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{CID: sent.CID})
+		return err == nil && len(page.Items) > 0 && s.Do(http.MethodGet, "/demo/orders/PO-7", "").Status == http.StatusOK
+	})
+}
+
+func (s *site) sendSample() {
+	s.equal("the table is missing", s.tableRows(integrations.RowsInput{}).Missing, true)
+	sample := kittest.Must(client.Call(s.t.Context(), s.API, integrations.ShowIntegrationSample, wire.Name{Name: s.name}))(s.t)
+	file := channels.ChannelMessage{File: sample.Name, Content: sample.Content}
+	for range 2 {
+		kittest.Must(s.send(s.name, file))(s.t)
+		s.done(3, 0, 0)
+	}
+	rows := s.tableRows(integrations.RowsInput{Limit: 2})
+	s.equal("the columns", rows.Columns, []string{"item", "name", "quantity", "worth"})
+	s.equal("the first of more rows", []any{len(rows.Rows), rows.Rows[0][0], rows.More}, []any{2, "LAMP-20W", true})
+	s.equal("one row", s.tableRows(integrations.RowsInput{Key: "CABLE-5M"}).Rows[0][:3], []string{"CABLE-5M", "Cable, 5 m", "400"})
+	s.equal("a key with SQL", len(s.tableRows(integrations.RowsInput{Key: "' OR 1=1 --"}).Rows), 0)
+
+	s.must(s.API.PauseIntegration(s.t.Context(), s.name))
+	s.wantUnsent(s.name, file, channels.CodePaused)
+	s.must(s.API.ResumeIntegration(s.t.Context(), s.name))
+}
+
+// sendFiles uses a channel that leaves its files in the folder for an hour.
+func (s *site) sendFiles(connection, folder string) {
+	name := "slow-" + connection
+	s.Apply("{kind: channel, name: " + name + ", spec: {transport: file, connection: " + connection +
+		", service: demo.whoami, file: {pattern: '*.dat', every: 1h, settle: 1h, done_file: '{name}.done'}}}")
+	testkit.Succeeds(s.t, func() error {
+		_, err := s.send(name, channels.ChannelMessage{File: "a.dat", Content: []byte("first\xff")})
+		return err
+	})
+	s.wantUnsent(name, channels.ChannelMessage{File: "a.dat", Content: []byte("second")}, channels.CodeFileExists)
+	s.equal("the file and its marker", s.read(folder, "a.dat")+s.read(folder, "a.dat.done"), "first\xff")
+	kittest.Must(s.send(name, channels.ChannelMessage{File: "empty.dat"}))(s.t)
+	s.equal("the empty file", s.read(folder, "empty.dat"), "")
+	for _, bad := range []string{"", "b.txt", "../b.dat", "done/b.dat", `..\b.dat`, ".b.dat", "b\n.dat", strings.Repeat("b", 300) + ".dat"} {
+		s.wantUnsent(name, channels.ChannelMessage{File: bad}, channels.CodeFileName)
+	}
+	s.wantUnsent(name, channels.ChannelMessage{File: "large.dat", Content: make([]byte, channels.MaxMessage+1)}, api.CodeTooLarge)
+	_, err := os.Stat(filepath.Join(folder, "large.dat"))
+	s.equal("the large file is absent", errors.Is(err, os.ErrNotExist), true)
+}
+
+func (s *site) sendWithRoles() {
+	s.Apply("{kind: monitoring, name: monitoring, spec: {messages: {read_role: admin}}}")
+	for _, c := range s.newCallers(odb.Admin) {
+		as := nodetest.NewClient(s.t, s.Control, s.CA, c.token)
+		_, err := client.Call(s.t.Context(), as, channels.SendMessage, wire.NameAndBody[channels.ChannelMessage]{Name: "demo.orders.list"})
+		s.equal(c.account+" may send", err == nil, c.role.Includes(odb.Operator))
+		_, err = client.Call(s.t.Context(), as, integrations.ListIntegrationRows, integrations.RowsInput{Name: s.name})
+		s.equal(c.account+" may read rows", err == nil, c.role == odb.Admin)
+	}
+	entries := kittest.Must(s.API.Audit(s.t.Context(), client.AuditQuery{Action: "listIntegrationRows", Outcome: odb.AuditDone}))(s.t)
+	kittest.WantText(s.t, kittest.JSON(s.t, entries), "admin-with-admin", "outgoing/demo.db")
+}
+
+func (s *site) rejectPurchase() {
+	ref := api.WorkflowRunRef{Workflow: "demo.purchases.approve", ID: "PR-1001"}
+	reaches := func(state, text string) {
+		testkit.Eventually(s.t, "the run is "+state, func() bool {
+			run, err := s.API.WorkflowRun(s.t.Context(), ref.Workflow, ref.ID)
+			return err == nil && run.State == state && strings.Contains(kittest.JSON(s.t, run), text)
+		})
+	}
+	reaches("waiting", "PR-1001")
+	kittest.Must(s.API.ActOnWorkflowRuns(s.t.Context(), api.RunSignal, api.WorkflowAction{Runs: []api.WorkflowRunRef{ref}, Signal: "rejected"}))(s.t)
+	reaches("done", "release")
+}
