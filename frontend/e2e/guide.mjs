@@ -49,6 +49,28 @@ async function demo(kit) {
   const up = await kit.cluster({})
   const id = await kit.add(up, 'Demo')
   await kit.on(id, async () => {
+    await step('the checklist leads to an order, which is sent with its example', async () => {
+      await at('')
+      await page.getByRole('link', { name: 'Send an order' }).waitFor()
+      await look('demo-checklist')
+      await page.getByRole('link', { name: 'Send an order' }).click()
+      await button('Send a message…').click()
+      await button('Send').click()
+      await page.getByText('The channel accepted the request (status 201).').waitFor()
+      await look('demo-send')
+      await page.getByRole('link', { name: 'Show the trace' }).click()
+    })
+    await step('the integration runs with its sample, and shows its rows', async () => {
+      await at('')
+      await page.getByRole('link', { name: 'Load a stock list' }).click()
+      await button('Run with the sample').click()
+      await button('Send').click()
+      await page.getByText('3 read, 3 written').waitFor()
+      await look('demo-sample')
+      await button('Done').click()
+      await page.getByRole('cell', { name: 'Cable, 5 m' }).waitFor()
+      await look('demo-rows')
+    })
     await step('demo traffic starts from the overview and continues on another page', async () => {
       await at('')
       await button('Start traffic').click()

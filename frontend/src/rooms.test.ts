@@ -16,7 +16,7 @@ const order = [
   ['shared/chart', 'shared/packages'],
   ['shared/changes', 'shared/connections', 'shared/jobs', 'shared/messages', 'shared/nodes'],
   ['shared/activity', 'shared/demo', 'shared/promotion', 'shared/drift'],
-  ['shared/backups', 'shared/outcomes', 'shared/records', 'shared/workflows'],
+  ['shared/backups', 'shared/outcomes', 'shared/records', 'shared/send', 'shared/workflows'],
   ['shared/todo'],
   ['screens/*'],
   ['frame'],

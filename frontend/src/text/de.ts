@@ -55,6 +55,7 @@ import { sso } from './de/sso'
 import { state } from './de/state'
 import { statistics } from './de/statistics'
 import { todo } from './de/todo'
+import { tryout } from './de/tryout'
 import { upgrade } from './de/upgrade'
 import { variables } from './de/variables'
 import { window } from './de/window'
@@ -119,6 +120,7 @@ export const de = {
   ...state,
   ...statistics,
   ...todo,
+  ...tryout,
   ...upgrade,
   ...variables,
   ...window,

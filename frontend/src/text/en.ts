@@ -55,6 +55,7 @@ import { sso } from './en/sso'
 import { state } from './en/state'
 import { statistics } from './en/statistics'
 import { todo } from './en/todo'
+import { tryout } from './en/tryout'
 import { upgrade } from './en/upgrade'
 import { variables } from './en/variables'
 import { window } from './en/window'
@@ -120,6 +121,7 @@ export const en = {
   ...state,
   ...statistics,
   ...todo,
+  ...tryout,
   ...upgrade,
   ...variables,
   ...window,

@@ -1,6 +1,7 @@
 // What is dropped anywhere on the app goes to the screen that it is for. In a window that
 // reads dropped files itself, they come by its inbox; elsewhere from the page's own events.
 import { useEffect, useRef, useState } from 'react'
+import { dropTarget } from '../../api/dropTarget'
 import { type DropKind, handOver, type Opened } from '../../api/files'
 import { useFixed } from '../../api/queries'
 import { may } from '../../api/role'
@@ -47,6 +48,8 @@ export function Drop({ clusters, cluster, byWindow, given, onTaken }: Props) {
     if (!opened) return notify(t('drop.large'), true)
     notifySkipped(opened.skipped)
     if (opened.files.length === 0) return
+    const receive = dropTarget()
+    if (receive) return void receive(opened)
     const kind = await kindOf(opened)
     if (!kind || (kind === 'clusters' && fixed)) return notify(t('drop.unknown'), true)
     if (kind === 'clusters') {
@@ -68,7 +71,7 @@ export function Drop({ clusters, cluster, byWindow, given, onTaken }: Props) {
   useEffect(() => listen(byWindow, setOver, (data) => void filesOf(data).then((opened) => held.current(opened), () => held.current(undefined))), [byWindow])
   return (
     <>
-      {over && <div className="dropping" aria-hidden>{t('drop.here')}</div>}
+      {over && <div className="dropping" aria-hidden>{t(dropTarget() ? 'drop.send' : 'drop.here')}</div>}
       {asked && (
         <Dialog onClose={() => setAsked(undefined)} title={t('drop.choose')}>
           <p className="quiet">{asked.kind === 'package' ? t('drop.package', { name: asked.opened.root || (asked.opened.files[0]?.name ?? '') }) : t('drop.definitions', { n: asked.opened.files.length })}</p>

@@ -9,6 +9,7 @@ import type { ChannelSpec } from '../../shared/activity/curl'
 import { Endpoint } from '../../shared/activity/Endpoint'
 import { securityOf, sourceOf, targetOf } from '../../shared/activity/summary'
 import { href } from '../../shared/router/router'
+import { SendButton } from '../../shared/send/Send'
 import { plainSpec, variablesOf } from '../../shared/values/binding'
 import { t } from '../../text'
 import { ChannelFiles } from './ChannelFiles'
@@ -34,6 +35,7 @@ export default function Overview({ kind, ...props }: Props & { kind: 'channel' |
         {kind === 'channel' ? <ChannelFacts {...props} /> : <ConnectionFacts {...props} />}
         {variables.length > 0 && <div><dt>{t('kinds.many.variable')}</dt><dd><Links cluster={cluster} to={variables} /></dd></div>}
       </dl>
+      {kind === 'channel' && <SendButton cluster={cluster} channel={name} />}
       {kind === 'channel' && <Endpoint cluster={cluster} name={name} />}
       {isDevice(getAt(spec, ['type'])) && <DeviceConnection {...props} />}
       {isDevice(getAt(spec, ['transport'])) && <DeviceChannel {...props} />}

@@ -18,6 +18,7 @@ import { countNames, Mark, typeText } from './marks'
 import { editorAt, useActivity, useIntegration } from './queries'
 import { Rejected } from './Rejected'
 import { Runs } from './Runs'
+import { TryIt } from './TryIt'
 import { detailText } from './words'
 
 interface Props {
@@ -42,6 +43,7 @@ function Body({ cluster, of }: Props) {
     <>
       <Notices cluster={cluster} of={of} changed={activity.data?.changed} />
       <Facts cluster={cluster} of={of} />
+      <TryIt cluster={cluster} of={of} />
       {!of.outdated && (
         <>
           <div className="figures">

@@ -7,6 +7,7 @@ import { useFigures } from '../../shared/chart/queries'
 import { usePageRange } from '../../shared/chart/range'
 import { RangePicker } from '../../shared/chart/RangePicker'
 import { TrafficCharts } from '../../shared/chart/TrafficCharts'
+import { DemoChecklist } from '../../shared/demo/DemoChecklist'
 import { DemoTraffic } from '../../shared/demo/DemoTraffic'
 import { FirstStep } from '../../shared/demo/FirstStep'
 import { href } from '../../shared/router/router'
@@ -35,6 +36,7 @@ export function ClusterHome({ cluster }: { cluster: Cluster }) {
   return (
     <div className="page">
       <PageHeader title={cluster.name} help={known && <Summary cluster={cluster} status={known.status} />} />
+      {reachable && <DemoChecklist cluster={cluster} />}
       {(count.n > 0 || (todo.coverage !== 'complete' && !count.loading)) && <Suspense><Decisions todo={todo} rollouts={rollouts} /></Suspense>}
       {known && <Attention cluster={cluster} status={known.status} at={known.at} nothingToDo={count.n === 0 && count.exact} />}
       {known && <Notices status={known.status} />}

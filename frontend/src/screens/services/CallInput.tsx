@@ -12,11 +12,11 @@ import { fieldsOf, prune, type Schema } from '../../shared/form/model'
 import { withoutSecrets } from '../../shared/form/secrets'
 import { t } from '../../text'
 
-export function useCallInput(service: Service) {
+export function useCallInput(service: Service, example: unknown) {
   const fields = useMemo(() => (isObject(service.input) ? fieldsOf(service.input as Schema) : []), [service.input])
-  const [input, setInput] = useState<unknown>(fields.length > 0 ? {} : undefined)
+  const [input, setInput] = useState<unknown>(example ?? (fields.length > 0 ? {} : undefined))
   const [view, setView] = useState<'form' | 'json'>(fields.length > 0 ? 'form' : 'json')
-  const [text, setText] = useState(fields.length > 0 ? '{}' : '')
+  const [text, setText] = useState(input === undefined ? '' : writeJSON(input, 2))
   const typed = view === 'json' ? parsed(text) : { value: prune(fields, input) }
   // What is kept on this machine, and what a command shows, has no secret in it.
   const plain = 'fault' in typed ? undefined : withoutSecrets(fields, typed.value)

@@ -4,7 +4,9 @@ import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
 import { writeJSON } from '../../api/json'
+import { useReferences } from '../../api/queries'
 import type { Cluster, Service } from '../../api/types'
+import { exampleOf } from '../../shared/activity/example'
 import { check, type Fault } from '../../shared/form/check'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed, Loading } from '../../shared/ui/states'
@@ -15,8 +17,16 @@ import { Cases } from './Cases'
 import { type Case, keepCases, type Outcome, ran, readCases } from './cases'
 import { type Called, invoke, start, useInvocation } from './queries'
 
+/** The input starts with the example that the service's channels show, if it has a channel. */
 export function Invoke({ cluster, service }: { cluster: Cluster; service: Service }) {
-  const input = useCallInput(service)
+  const references = useReferences(cluster.id, 'service', service.name)
+  if (references.isPending) return <Loading />
+  const hasChannel = references.data?.some(({ kind }) => kind === 'channel')
+  return <Call cluster={cluster} service={service} example={hasChannel ? exampleOf(service.input) : undefined} />
+}
+
+function Call({ cluster, service, example }: { cluster: Cluster; service: Service; example: unknown }) {
+  const input = useCallInput(service, example)
   const { fields, view, typed, plain } = input
   const [faults, setFaults] = useState<Fault[]>([])
   const [later, setLater] = useState(false)

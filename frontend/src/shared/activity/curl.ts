@@ -50,8 +50,8 @@ interface Curl {
 
 const bodyFile: Option = ['--data-binary', '@', 'FILE']
 
-/** `input` is the JSON Schema of the service's input. With `fromFile`, the body is a file instead of an example. */
-export function curlOf(base: string, channel: ChannelSpec, input: unknown, security?: SecuritySpec, fromFile = false): Curl {
+/** `input` is the JSON Schema of the service's input. */
+function exampleRequest(channel: ChannelSpec, input: unknown) {
   const { method: declared = 'GET', body = 'auto' } = channel
   const example = exampleOf(input)
   const merges = channel.params !== 'separate' && ['auto', 'json', 'xml', 'form', 'none'].includes(body) && isObject(example)
@@ -59,8 +59,21 @@ export function curlOf(base: string, channel: ChannelSpec, input: unknown, secur
   const method = declared === 'ANY' ? (body === 'none' ? 'GET' : 'POST') : declared
   const bodiless = body === 'none' || (['GET', 'DELETE'].includes(method) && (example === undefined || (merges && !pairsOf(rest).some(([, one]) => isObject(one)))))
   const query = bodiless && merges ? encoded(rest) : ''
-  const first = [onWindows() ? 'curl.exe' : 'curl', ...(method === 'GET' && bodiless ? [] : ['-X', method]), base + path + (query && '?' + query)]
-  const options = [...credentials(security), ...(bodiless ? [] : content(channel, rest))].map((one) => (fromFile && one[0] === '--data-raw' ? bodyFile : one))
+  return { example, method, bodiless, path: path + (query && '?' + query), body: bodiless ? [] : content(channel, rest) }
+}
+
+/** The request that the curl command sends. `text` is empty if the body must be a file. */
+export function requestOf(channel: ChannelSpec, input: unknown): { method: string; path: string; hasBody: boolean; type: string; text: string } {
+  const { method, path, bodiless, body } = exampleRequest(channel, input)
+  const valueOf = (flag: string) => body.find((one) => one[0] === flag)?.[1] ?? ''
+  return { method, path, hasBody: !bodiless, type: valueOf('-H').replace('Content-Type: ', ''), text: valueOf('--data-raw') }
+}
+
+/** With `fromFile`, the body is a file instead of an example. */
+export function curlOf(base: string, channel: ChannelSpec, input: unknown, security?: SecuritySpec, fromFile = false): Curl {
+  const { example, method, path, bodiless, body } = exampleRequest(channel, input)
+  const first = [onWindows() ? 'curl.exe' : 'curl', ...(method === 'GET' && bodiless ? [] : ['-X', method]), base + path]
+  const options = [...credentials(security), ...body].map((one) => (fromFile && one[0] === '--data-raw' ? bodyFile : one))
   return {
     command: [first.map(quote).join(' '), ...options.map(line)].join(onWindows() ? ' ' : ' \\\n  '),
     variables: [...new Set(options.flatMap(([, , variable]) => variable ?? []))],

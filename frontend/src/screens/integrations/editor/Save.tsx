@@ -4,7 +4,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import * as api from '../../../api/operations'
 import { confirmed } from '../../../api/role'
-import type { IntegrationModel, IntegrationNewDefinition, IntegrationSaved, IntegrationSaveRequest } from '../../../api/types'
+import type { IntegrationModel, IntegrationNewDefinition, IntegrationSample, IntegrationSaved, IntegrationSaveRequest } from '../../../api/types'
 import { Changes } from '../../../shared/changes/Changes'
 import { FileDiff } from '../../../shared/changes/FileDiff'
 import { newKey } from '../../../shared/connections/apiKey'
@@ -21,6 +21,7 @@ export interface Outcome {
   saved: IntegrationSaved
   /** Those that were created, with the value of a new API key. */
   definitions: IntegrationNewDefinition[]
+  sample: IntegrationSample | undefined
 }
 
 export function Save({ onSaved, onClose }: { onSaved: (outcome: Outcome) => void; onClose: () => void }) {
@@ -36,7 +37,7 @@ export function Save({ onSaved, onClose }: { onSaved: (outcome: Outcome) => void
     onSuccess: async (saved) => {
       await queries.resetQueries({ queryKey: ['c', cluster.id, 'services'] }) // the code editor opens whichever version is cached
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
-      onSaved({ model, saved, definitions })
+      onSaved({ model, saved, definitions, sample: draft.sample })
     },
   })
   const { edited = [], backlog = [] } = plan.data ?? {}

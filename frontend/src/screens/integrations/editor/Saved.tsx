@@ -12,11 +12,15 @@ import { CopyCommand } from '../../../shared/ui/CopyCommand'
 import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Panel } from '../../../shared/ui/Panel'
 import { t } from '../../../text'
+import { useIntegration } from '../queries'
+import { TryIt } from '../TryIt'
+import '../integrations.css'
 import { sourceKind } from './parts'
 import type { Outcome } from './Save'
 
 export function Saved({ cluster, outcome, onRestart }: { cluster: Cluster; outcome: Outcome; onRestart: (() => void) | undefined }) {
-  const { model: { name }, saved, definitions } = outcome
+  const { model: { name }, saved, definitions, sample } = outcome
+  const summary = useIntegration(cluster.id, name).data
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => heading.current?.focus(), [])
   const key = definitions.find((one) => one.kind === 'security')?.spec['key']
@@ -29,6 +33,7 @@ export function Saved({ cluster, outcome, onRestart }: { cluster: Cluster; outco
       </PageHeader>
       {saved.inactive.map((problem) => <div key={problem} className="box warn" role="alert">{problem}</div>)}
       {typeof key === 'string' && <NewApiKey value={key} />}
+      {summary && <TryIt cluster={cluster} of={summary} sample={sample} />}
       <Usage cluster={cluster} outcome={outcome} />
       <RecentMessages cluster={cluster} filter={{ service: saved.service }} />
     </div>

@@ -1,0 +1,87 @@
+// Sends a sample or a file through an integration's channel, and shows the rows of its tables.
+import { Button } from '@mantine/core'
+import { useQuery } from '@tanstack/react-query'
+import { type ReactNode, useState } from 'react'
+import { useDropTarget } from '../../api/dropTarget'
+import type { Opened } from '../../api/files'
+import * as api from '../../api/operations'
+import { may, sees } from '../../api/role'
+import type { Cluster, IntegrationSample, IntegrationSummary, SentMessage } from '../../api/types'
+import { withLabels } from '../../shared/records/labels'
+import { traceAt } from '../../shared/router/behind'
+import { type Attachment, ofBase64, ofFile } from '../../shared/send/message'
+import { SendDialog } from '../../shared/send/Send'
+import { pickFiles } from '../../shared/ui/file'
+import { notify } from '../../shared/ui/notice'
+import { Panel } from '../../shared/ui/Panel'
+import { t } from '../../text'
+import { Mark } from './marks'
+import { useActivity } from './queries'
+import { Rows } from './Rows'
+
+interface Props {
+  cluster: Cluster
+  of: IntegrationSummary
+  /** The editor's sample, which takes precedence over the stored one. */
+  sample?: IntegrationSample | undefined
+}
+
+export function TryIt({ cluster, of, sample }: Props): ReactNode {
+  const [showsRows, setShowsRows] = useState(false)
+  const channel = of.sources.find(({ type }) => ['http', 'file', 'topic'].includes(type))?.definition?.replace(/^channel\//, '')
+  const hasRows = sees(cluster, 'developer') && of.targets.some(({ type }) => type === 'sql')
+  return (
+    <>
+      {channel && may(cluster, 'operator') && <Input cluster={cluster} of={of} sample={sample} channel={channel} onSent={() => setShowsRows(true)} />}
+      {hasRows && <Rows cluster={cluster} of={of} open={showsRows} onOpen={() => setShowsRows(true)} />}
+    </>
+  )
+}
+
+function useSample({ cluster, of: { name }, sample }: Props): Attachment | undefined {
+  const stored = useQuery({
+    queryKey: ['c', cluster.id, 'integration-sample', name], enabled: sees(cluster, 'developer') && !sample?.content, retry: false, gcTime: 0,
+    queryFn: ({ signal }) => api.showIntegrationSample(cluster.id, { name }, { signal }),
+  }).data
+  if (sample?.content) return ofBase64(sample.name ?? 'sample', sample.content)
+  return stored?.content ? ofBase64(stored.name ?? 'sample', stored.content, stored.content_type) : undefined
+}
+
+function Input({ channel, onSent, ...props }: Props & { channel: string; onSent: () => void }) {
+  const { cluster, of } = props
+  const sample = useSample(props)
+  const [attachment, setAttachment] = useState<Attachment>()
+  const attach = ({ files: [file, ...others] }: Opened) => {
+    if (others.length > 0) notify(t('try.one'), true)
+    else if (file) setAttachment(ofFile(file))
+  }
+  useDropTarget(attach)
+  return (
+    <Panel title={t('try.title')}>
+      <div className="row wrap">
+        {sample && <Button disabled={of.paused === true} onClick={() => setAttachment(sample)}>{t('try.sample')}</Button>}
+        <Button variant="default" disabled={of.paused === true} onClick={() => pickFiles({}, attach)}>{t('try.file')}</Button>
+        <span className="quiet">{t(of.paused ? 'try.paused' : 'try.drop')}</span>
+      </div>
+      {attachment && (
+        <SendDialog
+          cluster={cluster} channel={channel} attachment={attachment} onSent={onSent} onClose={() => setAttachment(undefined)}
+          follow={(sent) => (of.outdated ? undefined : <Outcome cluster={cluster} name={of.name} sent={sent} />)}
+        />
+      )}
+    </Panel>
+  )
+}
+
+function Outcome({ cluster, name, sent }: { cluster: Cluster; name: string; sent: SentMessage }) {
+  const runs = useActivity(cluster.id, name, true).data?.runs
+  const run = runs?.findLast(({ cid, file, started }) => (sent.file ? file === sent.file && Date.parse(started) >= Date.parse(sent.at) : cid === sent.cid))
+  if (!run) return <p className="quiet">{t('try.waiting')}</p>
+  return (
+    <>
+      <p><Mark state={run.state} /> {t('try.counts', { ...run.counts })}</p>
+      {run.error && <p>{withLabels(run.error)}</p>}
+      {sent.file && <p><a href={traceAt(cluster.id, run.cid)}>{t('send.trace')}</a></p>}
+    </>
+  )
+}

@@ -1,0 +1,119 @@
+// Sends one real message through a channel. The credential stays in this component's state.
+import { Button, PasswordInput, Select, Textarea, TextInput } from '@mantine/core'
+import { useMutation } from '@tanstack/react-query'
+import { type ReactNode, useState } from 'react'
+import { useDropTarget } from '../../api/dropTarget'
+import type { Opened } from '../../api/files'
+import * as api from '../../api/operations'
+import { confirmed } from '../../api/role'
+import type { ChannelMessage, Cluster, SentMessage } from '../../api/types'
+import { bytes, t } from '../../text'
+import { requestOf } from '../activity/curl'
+import { Confirm } from '../ui/Confirm'
+import { CopyCommand } from '../ui/CopyCommand'
+import { Dialog } from '../ui/Dialog'
+import { pickFiles } from '../ui/file'
+import { Shown } from '../ui/states'
+import { type Attachment, credentialHeader, encoded, isProduction, isTyped, maxMessage, ofFile, typeOf } from './message'
+import { type Destination, useDestination } from './queries'
+import { indented, Result, Unsent } from './Result'
+import './send.css'
+
+export interface SendProps {
+  cluster: Cluster
+  channel: string
+  /** Replaces the channel's example. */
+  attachment?: Attachment | undefined
+  /** Shows what became of an accepted message. */
+  follow?: (sent: SentMessage) => ReactNode
+  onSent?: () => void
+  onClose: () => void
+}
+
+export default function SendDialog(props: SendProps): ReactNode {
+  const destination = useDestination(props.cluster.id, props.channel)
+  if (destination.data) return <Form {...props} to={destination.data} />
+  return destination.isError && <Dialog title={t('send.title', { name: props.channel })} onClose={props.onClose}><Shown of={destination}>{() => null}</Shown></Dialog>
+}
+
+function useMessage({ spec, input, security }: Destination, first: Attachment | undefined) {
+  const { transport = 'http' } = spec
+  const [example] = useState(() => requestOf(transport === 'http' ? spec : { method: 'POST', params: 'separate' }, input))
+  const [fields, setFields] = useState({
+    attachment: first, file: first?.name ?? '', path: example.path, text: indented(example.text),
+    type: (first && typeOf(first)) ?? example.type, security: security.find(isTyped)?.name ?? '', secret: '',
+  })
+  const set = (changed: Partial<typeof fields>) => setFields((now) => ({ ...now, ...changed }))
+  const attach = ({ files: [file] }: Opened) => file && set({ attachment: ofFile(file), file: file.name, type: typeOf(ofFile(file)) ?? example.type })
+  const credential = security.find(({ name }) => name === fields.security)
+  const hasBody = example.hasBody || fields.attachment !== undefined
+  const build = async (): Promise<ChannelMessage> => {
+    const content = fields.attachment ? await fields.attachment.base64() : encoded(fields.text)
+    if (transport !== 'http') return transport === 'file' ? { content, file: fields.file } : { content }
+    const headers = { ...(hasBody && fields.type !== '' && { 'Content-Type': fields.type }), ...credentialHeader(credential, fields.secret) }
+    return { content, method: example.method, path: fields.path, headers }
+  }
+  return { ...fields, transport, method: example.method, hasBody, credential, tooLarge: (fields.attachment?.size ?? 0) > maxMessage, set, attach, build }
+}
+
+type Message = ReturnType<typeof useMessage>
+
+function Form({ cluster, channel, attachment, follow, onSent, onClose, to }: SendProps & { to: Destination }) {
+  const message = useMessage(to, attachment)
+  const { transport } = message
+  useDropTarget(message.attach)
+  const send = useMutation({
+    gcTime: 0, onSuccess: () => onSent?.(),
+    mutationFn: async () => api.sendMessage(cluster.id, { name: channel, body: await message.build() }, { headers: confirmed(cluster) }),
+  })
+  const complete = !message.tooLarge && (transport !== 'file' || (message.attachment !== undefined && message.file !== ''))
+  const words = ['send', channel, ...(transport === 'http' ? ['--path', message.path] : []), ...(message.hasBody ? ['-d', `@${message.file || 'message.json'}`] : [])]
+  return (
+    <Confirm
+      calm cluster={cluster} title={t('send.title', { name: channel })} action={t(send.isSuccess ? 'send.again' : 'send.go')} dismiss={t(send.isIdle ? 'action.cancel' : 'send.done')}
+      ready={complete} busy={send.isPending} aside={<CopyCommand cluster={cluster} words={words} />} onConfirm={() => send.mutate()} onClose={onClose}
+    >
+      <div className="send">
+        {isProduction(cluster) && <div className="box warn" role="alert">{t('send.production', { name: cluster.name })}</div>}
+        <p className="quiet">{t(transport === 'file' ? 'send.help.file' : transport === 'topic' ? 'send.help.topic' : 'send.help.http', { connection: to.spec.connection ?? '' })}</p>
+        {transport === 'http' && <TextInput label={t('send.path', { method: message.method })} value={message.path} onChange={(event) => message.set({ path: event.currentTarget.value })} />}
+        {message.hasBody && <Content of={message} />}
+        {to.security.length > 0 && <Credential of={message} all={to.security} />}
+        {send.isError && <Unsent error={send.error} />}
+        {send.data && <Result cluster={cluster} channel={channel} sent={send.data} follow={follow} />}
+      </div>
+    </Confirm>
+  )
+}
+
+function Content({ of }: { of: Message }) {
+  const { attachment, transport, set } = of
+  return (
+    <>
+      {!attachment && transport !== 'file' && <Textarea label={t('send.content')} autosize minRows={3} maxRows={8} spellCheck={false} value={of.text} onChange={(event) => set({ text: event.currentTarget.value })} />}
+      <div className="row wrap">
+        <Button variant="default" onClick={() => pickFiles({}, of.attach)}>{t('send.choose')}</Button>
+        <span className="quiet grow">{attachment ? `${attachment.name} (${bytes(attachment.size)})` : t('send.drop')}</span>
+      </div>
+      {of.tooLarge && <div className="box bad" role="alert">{t('send.tooLarge')}</div>}
+      {attachment?.size === 0 && <div className="box warn">{t('send.empty')}</div>}
+      {attachment && transport === 'file' && <TextInput label={t('send.file')} value={of.file} onChange={(event) => set({ file: event.currentTarget.value })} />}
+      {attachment && transport === 'http' && <TextInput label={t('send.type')} value={of.type} onChange={(event) => set({ type: event.currentTarget.value })} />}
+    </>
+  )
+}
+
+function Credential({ of: { credential, secret, set }, all }: { of: Message; all: Destination['security'] }) {
+  if (!credential) return <div className="box warn">{t('send.untyped')}</div>
+  const { type = 'basic', username = '' } = credential
+  const names = all.filter(isTyped).map(({ name }) => name)
+  return (
+    <>
+      {names.length > 1 && <Select label={t('send.security')} allowDeselect={false} data={names} value={credential.name} onChange={(name) => set({ security: name ?? '', secret: '' })} />}
+      <PasswordInput
+        label={type === 'basic' ? t('send.password', { name: username }) : t(type === 'apikey' ? 'send.key' : 'send.token')} description={t('send.secret')}
+        autoComplete="off" value={secret} onChange={(event) => set({ secret: event.currentTarget.value })}
+      />
+    </>
+  )
+}
