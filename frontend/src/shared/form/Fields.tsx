@@ -16,7 +16,7 @@ import { labelOf, selectedHelp } from './labels'
 import { isAdvanced, matching, type Placed, visibleFields } from './layout'
 import { ListInput, MapInput } from './Lists'
 import { boundTo, type Field } from './model'
-import { rowsOf } from './order'
+import { isType, rowsOf } from './order'
 import { SecretInput } from './Secret'
 import { VariableValue } from './VariableValue'
 
@@ -125,7 +125,7 @@ function One(placed: Placed) {
           {changed && <span className="sr"> {t('form.changed')}</span>}
         </label>
         {!readOnly && changed && <button type="button" className="link" onClick={() => change(at, getAt(stored, at))}>{t('form.undo')}</button>}
-        {!readOnly && !changed && value !== undefined && field.default !== undefined && (
+        {!readOnly && !changed && !isType(field) && value !== undefined && field.default !== undefined && (
           <button type="button" className="link" onClick={() => change(at, undefined)}>{t('form.default', { value: labelOf(field, brief(field.default)) })}</button>
         )}
         {field.type !== 'map' && <BindButton field={field} at={at} id={id} />}
