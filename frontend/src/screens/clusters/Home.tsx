@@ -20,7 +20,7 @@ import { type ChipName, chips } from './homeChips'
 import { columnsOfHome } from './homeColumns'
 import { promotionColumns } from './HomePromotion'
 import { lastHourKey } from './HomeTraffic'
-import { LocalCluster } from './LocalCluster'
+import { useLocalCluster } from './LocalCluster'
 import { useDrifts } from './useDrifts'
 import { worstFirst } from './worst'
 
@@ -41,6 +41,7 @@ export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | und
     const openItems = (row: Cluster) => queries.getQueryData<TodoList>(todoQuery(row).queryKey)?.items.length
     return columnsOfHome(lastHour, promotionColumns(drifts), openItems)
   }, [queries, drifts])
+  const local = useLocalCluster(clusters)
   const add = <Button component="a" href={href(['add'])} data-new>{t('add.title')}</Button>
   const setUp = <Button variant="default" component="a" href={href(['setup'])}>{t('setup.title')}</Button>
   return (
@@ -61,11 +62,11 @@ export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | und
         {clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}
         {clusters.length > 0 && <>{setUp}{add}</>}
       </PageHeader>
-      <LocalCluster clusters={clusters} />
+      {local.panel}
       {clusters.length > 0 && <Tabs label={t('home.title')} now={showsAlerts ? 'alerts' : 'clusters'} tabs={[['clusters', t('home.title')], ['alerts', t('home.alertsN', { n: alerts.length })]]} onTab={(next) => replace(href([], { tab: next === 'alerts' ? next : undefined }))} />}
       {showsAlerts ? <HomeAlerts rows={alerts} /> : (
         <DataTable
-          name="clusters" rowHeight={80} label={t('home.title')} rows={sorted} columns={columns} id={id} text={text} open={(row) => href(['c', row.id])}
+          name="clusters" rowHeight={80} label={t('home.title')} rows={sorted} columns={local.columns.length > 0 ? columns.toSpliced(2, 0, ...local.columns) : columns} id={id} text={text} open={(row) => href(['c', row.id])}
           selected={(rows) => <><Export rows={rows} /><Button variant="default" component="a" href={href(['rollouts', 'new'], { clusters: rows.map(id).join('\n') })}>{t('rollout.newUpgrade')}</Button></>}
           empty={<Blank title={t('home.empty')}><p className="quiet">{t('home.empty.help')}</p><div className="row wrap" style={{ justifyContent: 'center' }}>{add}{setUp}<Button variant="default" component="a" href={href(['add'], { by: 'network' })}>{t('add.by.network')}</Button><Button variant="default" component="a" href={href(['add'], { by: 'file' })}>{t('prefs.import')}</Button></div></Blank>}
         />

@@ -1,10 +1,12 @@
 // The cluster that the app runs on this computer: create, open, stop, restart and reset it.
-import { Button } from '@mantine/core'
+import { Button, Menu } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { useState } from 'react'
+import { ChevronDown } from 'lucide-react'
+import { type ReactNode, useState } from 'react'
 import { call } from '../../api/http'
 import { confirmed } from '../../api/role'
 import type { Cluster, LocalCluster as Local, StartLocal } from '../../api/types'
+import type { ShownColumn } from '../../shared/list/DataTable'
 import { go, href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { Failed } from '../../shared/ui/states'
@@ -30,32 +32,35 @@ function summary(local: Local): string {
   return local.running ? t('local.running', { url: local.traffic ?? '' }) : t('local.stopped')
 }
 
-export function LocalCluster({ clusters }: { clusters: Cluster[] }) {
+interface Controls {
+  local: Local
+  pending: Action | undefined
+  run: (action: Action) => void
+  askReset: () => void
+}
+
+const statusOf = ({ local, pending }: Controls): string => (pending ? t(`local.pending.${routes[pending]}`) : summary(local))
+
+/** Returns a column with the menu of the local cluster's row. `panel` has its errors, and offers to start it while it has no row. */
+export function useLocalCluster(clusters: Cluster[]): { columns: ShownColumn<Cluster>[]; panel: ReactNode } {
   const state = useQuery({ queryKey, queryFn: ({ signal }) => call<Local>('local', { signal }), refetchInterval: 5_000 })
   const local = state.data
   const cluster = clusters.find((one) => one.id === local?.cluster)
   const change = useChange(cluster)
   const [resetting, setResetting] = useState(false)
-  if (!local) return state.isError && <Failed error={state.error} retry={() => void state.refetch()} />
-  const pending = change.isPending ? change.variables : undefined
+  if (!local) return { columns: [], panel: state.isError && <Failed error={state.error} retry={() => void state.refetch()} /> }
   const run = (action: Action) => change.mutate(action, {
     onSuccess: (next) => { if (routes[action] === 'start' && next.cluster) go(href(['c', next.cluster])) },
   })
-  const button = (action: Action, label: string, variant = 'default') => (
-    <Button variant={variant} loading={pending === action} disabled={change.isPending && pending !== action} onClick={() => run(action)}>{label}</Button>
-  )
-  return (
-    <section className="panel" aria-label={t('local.title')}>
-      <div className="row wrap">
-        <div className="grow">
-          <strong>{t('local.title')}</strong>
-          <div className="quiet" role="status">{pending ? t(`local.pending.${routes[pending]}`) : summary(local)}</div>
-        </div>
-        {local.available && !local.exists && <>{button('demo', t('local.demo'), clusters.length === 0 ? 'filled' : 'default')}{button('start', t('local.empty'))}</>}
-        {local.available && local.exists && button('start', local.running ? t('local.open') : t('local.start'))}
-        {local.running && <>{button('restart', t('local.restart'))}{button('stop', t('local.stop'))}</>}
-        {local.exists && <Button variant="default" disabled={change.isPending} onClick={() => setResetting(true)}>{t('local.reset')}</Button>}
-      </div>
+  const controls: Controls = { local, pending: change.isPending ? change.variables : undefined, run, askReset: () => setResetting(true) }
+  const column: ShownColumn<Cluster> = {
+    id: 'local', title: t('local.column'), automatic: true, width: 148,
+    value: (row) => (row.id === local.cluster ? t('local.here') : undefined),
+    show: (row) => row.id === local.cluster && <RowMenu {...controls} />,
+  }
+  const panel = (
+    <>
+      {!cluster && <Offer {...controls} primary={clusters.length === 0} />}
       {change.isError && <div className="local-problem"><Failed error={change.error} /></div>}
       {local.problem && <div className="box bad local-problem" role="alert"><strong>{t('local.crashed')}</strong><p>{local.problem}</p></div>}
       {resetting && (
@@ -63,6 +68,44 @@ export function LocalCluster({ clusters }: { clusters: Cluster[] }) {
           <p>{t('local.reset.help', { dir: local.dir })}</p>
         </Confirm>
       )}
+    </>
+  )
+  return { columns: cluster ? [column] : [], panel }
+}
+
+function RowMenu(controls: Controls): ReactNode {
+  const { local, pending, run, askReset } = controls
+  return (
+    <Menu position="bottom-start">
+      <Menu.Target><Button variant="default" px="xs" loading={pending !== undefined} rightSection={<ChevronDown size={14} aria-hidden />}>{t('local.here')}</Button></Menu.Target>
+      <Menu.Dropdown>
+        <Menu.Label>{statusOf(controls)}</Menu.Label>
+        {local.available && <Menu.Item onClick={() => run('start')}>{local.running ? t('local.open') : t('local.start')}</Menu.Item>}
+        {local.running && <Menu.Item onClick={() => run('restart')}>{t('local.restart')}</Menu.Item>}
+        {local.running && <Menu.Item onClick={() => run('stop')}>{t('local.stop')}</Menu.Item>}
+        <Menu.Item className="menu-danger" onClick={askReset}>{t('local.reset')}</Menu.Item>
+      </Menu.Dropdown>
+    </Menu>
+  )
+}
+
+function Offer({ primary, ...controls }: Controls & { primary: boolean }): ReactNode {
+  const { local, pending, run, askReset } = controls
+  const button = (action: Action, label: string, variant = 'default') => (
+    <Button variant={variant} loading={pending === action} disabled={pending !== undefined && pending !== action} onClick={() => run(action)}>{label}</Button>
+  )
+  return (
+    <section className="panel" aria-label={t('local.title')}>
+      <div className="row wrap">
+        <div className="grow">
+          <strong>{t('local.title')}</strong>
+          <div className="quiet" role="status">{statusOf(controls)}</div>
+        </div>
+        {local.available && !local.exists && <>{button('demo', t('local.demo'), primary ? 'filled' : 'default')}{button('start', t('local.empty'))}</>}
+        {local.available && local.exists && button('start', local.running ? t('local.open') : t('local.start'))}
+        {local.running && button('stop', t('local.stop'))}
+        {local.exists && <Button variant="default" disabled={pending !== undefined} onClick={askReset}>{t('local.reset')}</Button>}
+      </div>
     </section>
   )
 }

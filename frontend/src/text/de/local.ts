@@ -2,10 +2,12 @@ import type { local as en } from '../en/local'
 import type { Text } from '../text'
 
 export const local = {
+  'local.column': 'Läuft auf',
   'local.crashed': 'Der lokale Knoten wurde unerwartet beendet',
   'local.demo': 'Demo starten',
   'local.empty': 'Leeren Cluster starten',
   'local.help': 'Testen Sie Signalbox ohne Server. Der Cluster läuft, solange die App geöffnet ist.',
+  'local.here': 'Dieser Rechner',
   'local.open': 'Öffnen',
   'local.pending.reset': 'Der Cluster wird gelöscht…',
   'local.pending.restart': 'Der Knoten wird neu gestartet…',

@@ -1,10 +1,12 @@
 import type { Text } from '../text'
 
 export const local = {
+  'local.column': 'Runs on',
   'local.crashed': 'The local node exited unexpectedly',
   'local.demo': 'Start the demo',
   'local.empty': 'Start an empty cluster',
   'local.help': 'Try Signalbox without a server. It runs while the app is open.',
+  'local.here': 'This computer',
   'local.open': 'Open',
   'local.pending.reset': 'Deleting the cluster…',
   'local.pending.restart': 'Restarting the node…',
