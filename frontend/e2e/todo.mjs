@@ -16,7 +16,7 @@ export const book = service({ name: "todo.book", handle(ctx, input: any) {
 const channelOf = (name) => ({ kind: 'channel', name, spec: { transport: 'topic', topic: { name }, service: name, attempts: 1 } })
 
 async function approvals({ page, step, look, at, api, button, heading, until }, post, card) {
-  const run = async (id) => (await api(`workflows/todo.buy/runs/${id}?content=false`)).body
+  const run = async (id) => (await api(`workflow-run?workflow=todo.buy&id=${id}&content=false`)).body
   const entry = (id) => card('approval').getByRole('listitem').filter({ hasText: `Buy <b>${id}</b>?` })
   await step('the overview, the sidebar and the tab title show what waits', async () => {
     await at('')
