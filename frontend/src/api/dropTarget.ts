@@ -1,5 +1,5 @@
 // Lets a screen or dialog receive all dropped files while it is shown.
-import { useEffect, useRef } from 'react'
+import { useEffect, useEffectEvent } from 'react'
 import type { Opened } from './files'
 
 type Target = (opened: Opened) => unknown
@@ -10,10 +10,9 @@ const targets: Target[] = []
 export const dropTarget = (): Target | undefined => targets.at(-1)
 
 export function useDropTarget(receive: Target): void {
-  const latest = useRef(receive)
-  latest.current = receive
+  const latest = useEffectEvent(receive)
   useEffect(() => {
-    const target: Target = (opened) => latest.current(opened)
+    const target: Target = (opened) => latest(opened)
     targets.push(target)
     return () => { targets.splice(targets.indexOf(target), 1) }
   }, [])

@@ -66,7 +66,7 @@ function Input({ channel, onSent, ...props }: Props & { channel: string; onSent:
       {attachment && (
         <SendDialog
           cluster={cluster} channel={channel} attachment={attachment} onSent={onSent} onClose={() => setAttachment(undefined)}
-          follow={(sent) => (of.outdated ? undefined : <Outcome cluster={cluster} name={of.name} sent={sent} />)}
+          renderOutcome={(sent) => (of.outdated ? undefined : <Outcome cluster={cluster} name={of.name} sent={sent} />)}
         />
       )}
     </Panel>

@@ -29,13 +29,13 @@ interface Props {
   cluster: Cluster
   channel: string
   sent: SentMessage
-  follow: ((sent: SentMessage) => ReactNode) | undefined
+  renderOutcome: ((sent: SentMessage) => ReactNode) | undefined
 }
 
-export function Result({ cluster, channel, sent, follow }: Props): ReactNode {
+export function Result({ cluster, channel, sent, renderOutcome }: Props): ReactNode {
   const { status, file, cid } = sent
   const box = useRef<HTMLDivElement>(null)
-  useEffect(() => { box.current?.scrollIntoView({ block: 'nearest' }) }, [sent])
+  useEffect(() => { box.current?.scrollIntoView({ block: 'nearest' }) }, [])
   const failed = (status ?? 0) >= 400
   const title = file ? t('send.written', { name: file }) : status ? t(failed ? 'send.failed' : 'send.accepted', { status: String(status) }) : t('send.published')
   const response = sent.response && <pre tabIndex={0} aria-label={t('send.response')}>{indented(decoded(sent.response))}{sent.truncated && '…'}</pre>
@@ -43,10 +43,10 @@ export function Result({ cluster, channel, sent, follow }: Props): ReactNode {
     <div ref={box} className={failed ? 'box bad' : 'box'} role="status">
       <strong>{title}</strong>
       {failed && <p>{optionalText(`send.status.${status}`) ?? t('send.status.other')}</p>}
-      {failed ? response && <details><summary>{t('send.details')}</summary>{response}</details> : follow?.(sent) ?? response}
+      {failed ? response && <details><summary>{t('send.details')}</summary>{response}</details> : renderOutcome?.(sent) ?? response}
       {sees(cluster, 'support') && (cid
         ? <p><a href={traceAt(cluster.id, cid)}>{t('send.trace')}</a></p>
-        : !follow && <p><a href={messagesAt(cluster.id, { channel })}>{t('send.messages')}</a></p>)}
+        : !renderOutcome && <p><a href={messagesAt(cluster.id, { channel })}>{t('send.messages')}</a></p>)}
     </div>
   )
 }

@@ -25,7 +25,7 @@ export interface SendProps {
   /** Replaces the channel's example. */
   attachment?: Attachment | undefined
   /** Shows what became of an accepted message. */
-  follow?: (sent: SentMessage) => ReactNode
+  renderOutcome?: (sent: SentMessage) => ReactNode
   onSent?: () => void
   onClose: () => void
 }
@@ -58,7 +58,7 @@ function useMessage({ spec, input, security }: Destination, first: Attachment | 
 
 type Message = ReturnType<typeof useMessage>
 
-function Form({ cluster, channel, attachment, follow, onSent, onClose, to }: SendProps & { to: Destination }) {
+function Form({ cluster, channel, attachment, renderOutcome, onSent, onClose, to }: SendProps & { to: Destination }) {
   const message = useMessage(to, attachment)
   const { transport } = message
   useDropTarget(message.attach)
@@ -80,7 +80,7 @@ function Form({ cluster, channel, attachment, follow, onSent, onClose, to }: Sen
         {message.hasBody && <Content of={message} />}
         {to.security.length > 0 && <Credential of={message} all={to.security} />}
         {send.isError && <Unsent error={send.error} />}
-        {send.data && <Result cluster={cluster} channel={channel} sent={send.data} follow={follow} />}
+        {send.data && <Result key={send.data.at} cluster={cluster} channel={channel} sent={send.data} renderOutcome={renderOutcome} />}
       </div>
     </Confirm>
   )

@@ -31,7 +31,7 @@ export const typeOf = ({ name, type }: Attachment): string | undefined => type ?
 export const acceptsSend = ({ transport = 'http', upgrade, enabled }: ChannelSpec): boolean =>
   ['http', 'file', 'topic'].includes(transport) && upgrade !== 'websocket' && enabled !== false
 
-export const isProduction = (cluster: Cluster): boolean => cluster.protected === true || /^(prod|live)/i.test(cluster.environment ?? '')
+export const isProduction = (cluster: Cluster): boolean => cluster.protected || /^(prod|live)/i.test(cluster.environment ?? '')
 
 /** The types of security whose credential can be typed. */
 export const isTyped = ({ type = 'basic' }: SecuritySpec): boolean => ['basic', 'apikey', 'jwt'].includes(type)
