@@ -17,10 +17,7 @@ export default async function backups({ page, step, look, at, api, button, field
     await page.getByLabel('Name', { exact: true }).first().fill('e2e-nightly')
     await field('/connection').click()
     await page.getByRole('option', { name: /e2e-vault/ }).click()
-    await page.getByRole('combobox', { name: 'Common schedules' }).click()
-    assert.equal(await page.getByRole('option', { name: 'Every N minutes' }).count(), 0)
-    await page.getByRole('option', { name: 'Last day of the month' }).click()
-    assert.equal(await field('/cron').inputValue(), '0 3 L * *')
+    await pickSchedule(page, field)
     await field('/cron').fill('0 3 29 2 *')
     await page.locator('[data-pointer="/passphrase"]').getByRole('button', { name: /^Set: / }).click()
     await field('/passphrase').fill('hush-umbrella-kiosk-parade')
@@ -63,4 +60,11 @@ export default async function backups({ page, step, look, at, api, button, field
       await succeeds(path, { method: 'DELETE', headers: { 'If-Match': `"${(await api(path)).body.version}"` } })
     }
   })
+}
+
+async function pickSchedule(page, field) {
+  await page.getByRole('combobox', { name: 'Common schedules' }).click()
+  assert.equal(await page.getByRole('option', { name: 'Every N minutes' }).count(), 0)
+  await page.getByRole('option', { name: 'Last day of the month' }).click()
+  assert.equal(await field('/cron').inputValue(), '0 3 L * *')
 }

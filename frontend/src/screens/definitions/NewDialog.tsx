@@ -1,11 +1,11 @@
 // Creates a definition for a field of another form. A connection is tested before it is saved.
 import { Button } from '@mantine/core'
-import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { type QueryClient, useMutation, useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useMemo, useRef, useState } from 'react'
 import { problemOf } from '../../api/http'
 import { getAt } from '../../api/pointer'
 import { useKinds } from '../../api/queries'
-import type { Kind } from '../../api/types'
+import type { Kind, Written } from '../../api/types'
 import { Warnings } from '../../shared/changes/Warnings'
 import { check, type Fault, place, shownPointers } from '../../shared/form/check'
 import type { CreationProps } from '../../shared/form/creation'
@@ -49,18 +49,17 @@ function start({ kind, types, preset }: Props): Edit {
 }
 
 function Form(props: Props): ReactNode {
-  const { cluster, kind, types, owner, onCreated, onClose } = props
+  const { cluster, kind, types, owner, onClose } = props
   const queries = useQueryClient()
   const box = useRef<HTMLFieldSetElement>(null)
-  const all = useMemo(() => fieldsOfKind(kind), [kind])
-  const fields = withTypes(all, types)
+  const fields = withTypes(useMemo(() => fieldsOfKind(kind), [kind]), types)
   const [edit, setEdit] = useState(() => start(props))
   const [ownName, setOwnName] = useState<string>()
   const [faults, setFaults] = useState<Fault[]>([])
   const [typing, setTyping] = useState<Fault[]>([])
   const spec = prune(fields, edit.spec)
   const taken = useNames(cluster)(kind.name) ?? []
-  const typedName = ownName ?? proposedName(owner, String(getAt(spec, ['type']) ?? kind.name), taken)
+  const typedName = ownName ?? proposedName(owner, (getAt(spec, ['type']) as string | undefined) ?? kind.name, taken)
   const wanted = { kind: kind.name, name: typedName.trim(), spec }
   const showFaults = (found: Fault[]) => {
     setFaults(found)
@@ -74,11 +73,7 @@ function Form(props: Props): ReactNode {
     onError: (error) => showFaults(specFaults(problemOf(error), false)),
     onSuccess: async (written) => {
       setOwnName(written.name) // the proposal would otherwise skip the name that is now taken
-      await Promise.all(['names', 'definitions'].map((list) => queries.invalidateQueries({ queryKey: ['c', cluster.id, list, kind.name] })))
-      const problem = written.problems?.find((one) => one.name === written.name)
-      notify(problem ? t('save.notInForce', { why: problem.reason }) : t('definition.made', { name: written.name }), problem !== undefined)
-      onCreated(written.name)
-      onClose()
+      await finish(queries, props, written)
     },
   })
   const submit = (tested: boolean) => {
@@ -88,8 +83,7 @@ function Form(props: Props): ReactNode {
     showFaults(found)
     if (found.length > 0) return
     const store = () => gate.confirm(() => write.mutate())
-    if (tested) test.runThen(store)
-    else store()
+    return tested ? test.runThen(store) : store()
   }
   const busy = test.isPending || gate.checking || write.isPending
   const placed = place([...typing, ...faults].filter((fault) => fault.pointer !== nameFault), new Set(shownPointers(fields, spec)))
@@ -113,6 +107,15 @@ function Form(props: Props): ReactNode {
       </Draft>
     </fieldset>
   )
+}
+
+/** Selects the new definition once the lists have it. */
+async function finish(queries: QueryClient, { cluster, kind, onCreated, onClose }: Props, written: Written): Promise<void> {
+  await Promise.all(['names', 'definitions'].map((list) => queries.invalidateQueries({ queryKey: ['c', cluster.id, list, kind.name] })))
+  const problem = written.problems?.find((one) => one.name === written.name)
+  notify(problem ? t('save.notInForce', { why: problem.reason }) : t('definition.made', { name: written.name }), problem !== undefined)
+  onCreated(written.name)
+  onClose()
 }
 
 function nameFaults(name: string, taken: readonly string[]): Fault[] {

@@ -25,7 +25,7 @@ export function Reference(props: InputProps): ReactNode {
     <div className="row grow">
       <Autocomplete
         {...common(props, faults.has(pointerOf(at)))} data={offered ?? []} limit={100} size="xs" value={name} readOnly={readOnly} className="grow" style={{ maxWidth: 420 }}
-        placeholder={field.default === undefined ? t(offered?.length === 0 ? 'form.noneSuitable' : 'form.pick') : String(field.default)}
+        placeholder={typeof field.default === 'string' ? field.default : t(offered?.length === 0 ? 'form.noneSuitable' : 'form.pick')}
         onChange={(next) => change(at, next === '' ? undefined : next)}
       />
       {link && exists && <a className="small" href={link(kind, name)}>{t('form.open')}</a>}

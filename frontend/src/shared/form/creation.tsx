@@ -1,5 +1,5 @@
 // Creates a referenced definition without leaving the form that refers to it.
-import { type ComponentType, createContext, type ReactNode, Suspense, useContext, useState } from 'react'
+import { type ComponentType, createContext, createElement, type ReactNode, Suspense, useContext, useState } from 'react'
 import { may, writerOf } from '../../api/role'
 import type { Cluster } from '../../api/types'
 
@@ -22,13 +22,13 @@ export const CreationDialog = createContext<ComponentType<CreationProps> | undef
 
 /** A button that opens the dialog. Users who may not create the definition see nothing. */
 export function CreateButton({ label, children, ...creation }: Creation & { label?: string; children: ReactNode }): ReactNode {
-  const Dialog = useContext(CreationDialog)
+  const dialog = useContext(CreationDialog)
   const [open, setOpen] = useState(false)
-  if (!Dialog || !may(creation.cluster, writerOf(creation.kind))) return null
+  if (!dialog || !may(creation.cluster, writerOf(creation.kind))) return null
   return (
     <>
       <button type="button" className="link small" aria-label={label} aria-haspopup="dialog" onClick={() => setOpen(true)}>{children}</button>
-      {open && <Suspense fallback={null}><Dialog {...creation} onClose={() => setOpen(false)} /></Suspense>}
+      {open && <Suspense fallback={null}>{createElement(dialog, { ...creation, onClose: () => setOpen(false) })}</Suspense>}
     </>
   )
 }

@@ -137,7 +137,7 @@ function NewConnection({ index, owner }: { index: number; owner: Path }) {
         <div>
           <Select
             label={t('openapi.security')} placeholder={t('builder.none')} searchable limit={100} value={spec.security ?? null} onChange={(name) => set(['security'], name ?? undefined)}
-            data={existing.filter((one) => one.kind === 'security' && credentialTypes?.includes(String(getAt(one.spec, ['type']) ?? 'basic')) !== false).map((one) => one.name)}
+            data={existing.filter((one) => one.kind === 'security' && credentialTypes?.includes((getAt(one.spec, ['type']) as string | undefined) ?? 'basic') !== false).map((one) => one.name)}
           />
           <Create kind="security" at={[...at, 'security']} types={credentialTypes}>{t('builder.credential.create')}</Create>
         </div>
