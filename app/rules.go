@@ -17,6 +17,8 @@ func rules() []rule {
 		{"POST", "/backup/inspect", reads, false},
 		{"POST", "/backups/*/resume", destructive, false},
 		{"POST", "/backups/*/run", changesIt, false},
+		{"POST", "/certificates/describe", reads, false},
+		{"POST", "/certificates/read", reads, false},
 		{"POST", "/channels/preview", reads, false},
 		{"POST", "/channels/register-list", reads, false},
 		{"POST", "/channels/*/send", destructive, false},

@@ -43,6 +43,7 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 			Nodes:    n.cluster,
 			Balancer: n.cluster,
 			Buffers:  n.health,
+			Sealer:   n.sealer,
 		}.Routes(),
 		gossipadmin.Handlers{
 			Keys:   n.cluster.GossipKeys,

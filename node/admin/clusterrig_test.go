@@ -50,6 +50,7 @@ func clusterRoutes(cfg parts) []endpoint.Route {
 			Nodes:    cfg.box,
 			Balancer: cfg.box,
 			Buffers:  goodHealth{},
+			Sealer:   cfg.box.sealer,
 		}.Routes(),
 		gossipadmin.Handlers{
 			Keys:   cfg.box.GossipKeys,

@@ -27,6 +27,9 @@ import type {
   BrowseResult,
   CallVerification,
   Calls,
+  CertificateDescription,
+  CertificateTexts,
+  CertificateUpload,
   Certificates,
   ChangePassword,
   ChannelFiles,
@@ -216,6 +219,7 @@ import type {
   Upgrade,
   UpgradeBinary,
   UpgradeMember,
+  UploadedCertificate,
   Verification,
   VerifyRequest,
   Version,
@@ -432,6 +436,11 @@ export const deleteToken = /* @__PURE__ */ operation<{
 export const deploy = /* @__PURE__ */ operation<{
   body: DeployRequest
 }, Deployed>('POST', '/deploy')
+
+/** Get the hosts and expiry of certificates in PEM, in the order of the request. Changes nothing. */
+export const describeCertificates = /* @__PURE__ */ operation<{
+  body: CertificateTexts
+}, List<CertificateDescription>>('POST', '/certificates/describe')
 
 /** Get an OpenAPI 3.1 document for the enabled HTTP channels. */
 export const describeChannels = /* @__PURE__ */ rawOperation<{
@@ -1209,6 +1218,11 @@ export const putKeyValue = /* @__PURE__ */ operation<{
   key: string
   body: SetKeyValue
 }, KeyValue>('PUT', '/kv/{key}')
+
+/** Convert certificate and key files to the fields of a certificate definition. The key is returned encrypted. Nothing is saved. */
+export const readCertificateFiles = /* @__PURE__ */ operation<{
+  body: CertificateUpload
+}, UploadedCertificate>('POST', '/certificates/read')
 
 /** Read up to 200 Modbus registers once, with raw and converted values. A register that cannot be read is a result, not an error. */
 export const readRegisters = /* @__PURE__ */ operation<{

@@ -5225,6 +5225,11 @@ export interface HostSetUp {
   problem?: string;
 }
 
+/** ShellUnsaved is the page's report of whether closing the window would lose input. */
+export interface ShellUnsaved {
+  unsaved: boolean;
+}
+
 /** PickFiles asks the user for files to open. */
 export interface PickFiles {
   title?: string;
@@ -6240,6 +6245,58 @@ export interface SentMessage {
   truncated?: boolean;
 }
 
+/** CertificateSummary describes the server certificate of a chain. */
+export interface CertificateSummary {
+  /** host names and addresses for which it is valid */
+  hosts: string[];
+  issuer: string;
+  /** in hexadecimal */
+  serial: string;
+  from: string;
+  until: string;
+}
+
+/** CertificateTexts is the body of [DescribeCertificates]. */
+export interface CertificateTexts {
+  /** each is a certificate in PEM, optionally with its chain */
+  texts: string[];
+}
+
+/** CertificateDescription is the result for one text. */
+export interface CertificateDescription {
+  /** absent if the text has no readable certificate */
+  summary?: CertificateSummary;
+}
+
+/** CertificateFile is an uploaded file. */
+export interface CertificateFile {
+  /** used in error messages */
+  name: string;
+  /** PEM, DER, PKCS#7 or PKCS#12 */
+  content: string;
+}
+
+/** CertificateUpload is the body of [ReadCertificateFiles]. */
+export interface CertificateUpload {
+  /** name of the definition, which need not exist yet; default: derived from the first host */
+  name?: string;
+  /** at most 20, in any order */
+  files: CertificateFile[];
+  /** of a PKCS#12 file */
+  password?: string;
+}
+
+/** UploadedCertificate has the fields of a certificate definition, or the reason why the files are unusable. */
+export interface UploadedCertificate {
+  /** the only definition in which key is valid */
+  name?: string;
+  /** the certificate and its chain, in PEM */
+  certificate?: string;
+  /** reference to the encrypted key; absent if the files have none */
+  key?: unknown;
+  problem?: Notice;
+}
+
 /** TodoList is what waits for a person in one cluster. */
 export interface TodoList {
   /** at most 200: those with a deadline first, then the oldest */
@@ -6557,7 +6614,7 @@ export type VaultKind = "keyring" | "file" | "passphrase";
 export type ImportKind = "new" | "same" | "differs" | "broken";
 
 /** ShellEventType says what a window tells. */
-export type ShellEventType = "command" | "link" | "cluster" | "drop";
+export type ShellEventType = "command" | "link" | "cluster" | "drop" | "close";
 
 /** GPUPolicy says whether the page is drawn with the graphics processor. */
 export type GPUPolicy = "never" | "on-demand" | "always";

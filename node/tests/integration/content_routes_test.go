@@ -57,7 +57,7 @@ var unrelatedRoutes = strings.Fields(`
 	putKeyValue deleteKeyValue showKeyValue importDictionary exportDictionary translate
 	pauseSchedule resumeSchedule previewJob backfill resumeCluster
 	inspectHost forwardSetup commitToJoin join joinAsWitness removeWitness createJoinToken deleteJoinToken decideJoin
-	rotateKeys forgetKeys replaceKeys rotateGossipKeys
+	describeCertificates readCertificateFiles rotateKeys forgetKeys replaceKeys rotateGossipKeys
 	setRotation setWeight removeNode restartNode beginRestart abortRestart beginUpgrade uploadBinary beginClusterUpgrade abortClusterUpgrade
 	acceptODB planRescue rescueODB repairODB setRetention freeStorage showODBGroup`)
 

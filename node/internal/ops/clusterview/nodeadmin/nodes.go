@@ -39,6 +39,7 @@ type Handlers struct {
 	Nodes    Nodes
 	Balancer Balancer
 	Buffers  Buffers
+	Sealer   Sealer
 }
 
 // Routes returns the operations with their handlers.
@@ -51,6 +52,8 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(nodes.RemoveNode, h.removeNode),
 		endpoint.Handle(nodes.RestartNode, h.restartNode),
 		endpoint.Handle(nodes.ListCertificates, h.listCertificates),
+		endpoint.Handle(nodes.DescribeCertificates, describeCertificates),
+		endpoint.Handle(nodes.ReadCertificateFiles, h.readCertificateFiles),
 		endpoint.Handle(nodes.Balancer, h.balancer),
 		endpoint.Handle(nodes.RunningRequests, h.running),
 		endpoint.Handle(nodes.FailedRequests, h.failed),
