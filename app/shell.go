@@ -60,8 +60,11 @@ type shell struct {
 	// uploads maps a cluster's ID to the *os.File that is being uploaded to it.
 	uploads sync.Map
 
-	mu    sync.Mutex
-	inbox []ShellEvent
+	mu      sync.Mutex
+	inbox   []ShellEvent
+	unsaved bool   // closing the window would lose input
+	quit    func() // set once the page was told to ask before closing
+	closing bool   // the user has agreed to close
 }
 
 func newShell(a *App, s Shell) *shell {
@@ -88,6 +91,8 @@ func (s *shell) routes(r chi.Router) {
 		{get, "/api/shell/settings", s.getSettings},
 		{put, "/api/shell/settings", s.putSettings},
 		{put, "/api/shell/page", s.putPage},
+		{put, "/api/shell/unsaved", s.putUnsaved},
+		{post, "/api/shell/close", s.confirmClose},
 		{post, "/api/shell/browse", s.browse},
 		{post, "/api/shell/copy", s.copy},
 		{post, "/api/shell/resized", s.resized},

@@ -80,6 +80,7 @@ const (
 	ShellLink    ShellEventType = "link"    // a link was opened
 	ShellCluster ShellEventType = "cluster" // a notification was clicked
 	ShellDrop    ShellEventType = "drop"    // files were dropped
+	ShellClose   ShellEventType = "close"   // the user wants to close the window, which would lose input
 )
 
 // GPUPolicy says whether the page is drawn with the graphics processor.

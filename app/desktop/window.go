@@ -35,7 +35,8 @@ type window struct {
 
 	dialog sync.Mutex // one dialog at a time
 
-	lost atomic.Bool // the page's process has ended, and the window with it
+	lost     atomic.Bool // the page's process has ended, and the window with it
+	stopping atomic.Bool // the process was told to exit
 
 	mu     sync.Mutex
 	ctx    context.Context // of Wails; nil before the window is there
@@ -63,6 +64,7 @@ func (w *window) show(ctx context.Context, page http.Handler) error {
 		go func() {
 			select {
 			case <-ctx.Done():
+				w.stopping.Store(true)
 				runtime.Quit(wctx)
 			case <-quit:
 			}
@@ -80,11 +82,8 @@ func (w *window) options(page http.Handler) *woptions.App {
 		EnableDefaultContextMenu: true, // cut, copy and paste
 		AssetServer:              &assetserver.Options{Handler: page},
 		Logger:                   wailsLog{w.log},
-		OnBeforeClose: func(context.Context) bool {
-			w.remember()
-			return false
-		},
-		OnShutdown: func(ctx context.Context) { runtime.CleanupNotifications(ctx) },
+		OnBeforeClose:            w.preventClose,
+		OnShutdown:               func(ctx context.Context) { runtime.CleanupNotifications(ctx) },
 		// The page of Windows and macOS reads dropped files itself, as in any browser.
 		DragAndDrop: &woptions.DragAndDrop{EnableFileDrop: dropsByGo()},
 		Linux:       &linux.Options{Icon: w.cfg.Icon, ProgramName: "signalbox-desktop", WebviewGpuPolicy: gpuPolicy(s.GPU)},
@@ -98,6 +97,15 @@ func (w *window) options(page http.Handler) *woptions.App {
 		o.Menu = makeMenu(s, w.command)
 	}
 	return o
+}
+
+// preventClose reports whether the window stays open, because the page first asks about unsaved input.
+func (w *window) preventClose(ctx context.Context) bool {
+	w.remember()
+	if w.app == nil || w.lost.Load() || w.stopping.Load() {
+		return false
+	}
+	return !w.app.MayClose(func() { runtime.Quit(ctx) })
 }
 
 // dropsByGo says whether dropped files come to Go and not to the page.
