@@ -9,6 +9,7 @@ import { backupSchedules } from './de/backupSchedules'
 import { balancer } from './de/balancer'
 import { businessKeys } from './de/businessKeys'
 import { causes } from './de/causes'
+import { certificates } from './de/certificates'
 import { changes } from './de/changes'
 import { chart } from './de/chart'
 import { clusters } from './de/clusters'
@@ -17,6 +18,7 @@ import { compare } from './de/compare'
 import { definitions } from './de/definitions'
 import { devices } from './de/devices'
 import { diagnostics } from './de/diagnostics'
+import { drafts } from './de/drafts'
 import { drift } from './de/drift'
 import { exporting } from './de/export'
 import { failures } from './de/failures'
@@ -41,6 +43,7 @@ import { outcomes } from './de/outcomes'
 import { overview } from './de/overview'
 import { packages } from './de/packages'
 import { parts } from './de/parts'
+import { policy } from './de/policy'
 import { preferences } from './de/preferences'
 import { queues } from './de/queues'
 import { resume } from './de/resume'
@@ -74,6 +77,7 @@ export const de = {
   ...balancer,
   ...businessKeys,
   ...causes,
+  ...certificates,
   ...changes,
   ...chart,
   ...clusters,
@@ -82,6 +86,7 @@ export const de = {
   ...definitions,
   ...devices,
   ...diagnostics,
+  ...drafts,
   ...drift,
   ...exporting,
   ...failures,
@@ -106,6 +111,7 @@ export const de = {
   ...overview,
   ...packages,
   ...parts,
+  ...policy,
   ...preferences,
   ...queues,
   ...resume,

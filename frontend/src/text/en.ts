@@ -9,6 +9,7 @@ import { backupSchedules } from './en/backupSchedules'
 import { balancer } from './en/balancer'
 import { businessKeys } from './en/businessKeys'
 import { causes } from './en/causes'
+import { certificates } from './en/certificates'
 import { changes } from './en/changes'
 import { chart } from './en/chart'
 import { clusters } from './en/clusters'
@@ -17,6 +18,7 @@ import { compare } from './en/compare'
 import { definitions } from './en/definitions'
 import { devices } from './en/devices'
 import { diagnostics } from './en/diagnostics'
+import { drafts } from './en/drafts'
 import { drift } from './en/drift'
 import { exporting } from './en/export'
 import { failures } from './en/failures'
@@ -41,6 +43,7 @@ import { outcomes } from './en/outcomes'
 import { overview } from './en/overview'
 import { packages } from './en/packages'
 import { parts } from './en/parts'
+import { policy } from './en/policy'
 import { preferences } from './en/preferences'
 import { queues } from './en/queues'
 import { resume } from './en/resume'
@@ -75,6 +78,7 @@ export const en = {
   ...balancer,
   ...businessKeys,
   ...causes,
+  ...certificates,
   ...changes,
   ...chart,
   ...clusters,
@@ -83,6 +87,7 @@ export const en = {
   ...definitions,
   ...devices,
   ...diagnostics,
+  ...drafts,
   ...drift,
   ...exporting,
   ...failures,
@@ -107,6 +112,7 @@ export const en = {
   ...overview,
   ...packages,
   ...parts,
+  ...policy,
   ...preferences,
   ...queues,
   ...resume,

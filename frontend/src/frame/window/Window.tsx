@@ -14,6 +14,7 @@ import { notifyFailure } from '../../shared/ui/notice'
 import { apply, setSize, step } from '../../shared/ui/zoom'
 import { texts, useLanguage } from '../../text'
 import { report } from './Boundary'
+import { Closing } from './Closing'
 import { Drop } from './Drop'
 
 interface Props {
@@ -26,6 +27,7 @@ interface Props {
 export function Window(props: Props) {
   const app = useApp()
   const [given, setGiven] = useState<Opened>()
+  const [closing, setClosing] = useState(false)
   const taken = useCallback(() => setGiven(undefined), [])
   const open = (folder: boolean) => pickFiles({ folder, multiple: true }, setGiven)
   const commands: Record<string, () => void> = {
@@ -49,12 +51,18 @@ export function Window(props: Props) {
   const tell = (event: ShellEvent) => {
     if (event.type === 'command') commands[event.command ?? '']?.()
     else if (event.type === 'cluster' && event.cluster) go(href(['c', event.cluster]))
+    else if (event.type === 'close') setClosing(true)
     else if (event.type === 'drop' && event.dropped) setGiven(opened(event.dropped))
     else if (event.type === 'link' && event.link && !openLink(event.link)) go(href(['add'], { link: event.link }))
   }
   useInbox(app.data?.shell !== undefined, tell)
   useWindow(app.data?.shell !== undefined)
-  return <Drop clusters={props.clusters} cluster={props.cluster} byWindow={app.data?.shell?.drop ?? false} given={given} onTaken={taken} />
+  return (
+    <>
+      <Drop clusters={props.clusters} cluster={props.cluster} byWindow={app.data?.shell?.drop ?? false} given={given} onTaken={taken} />
+      {app.data?.shell && <Closing asking={closing} onCancel={() => setClosing(false)} />}
+    </>
+  )
 }
 
 /** Takes what the window tells, what it told before the page ran included. */

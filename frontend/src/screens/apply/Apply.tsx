@@ -23,6 +23,7 @@ import { definitionLabel } from '../../shared/ui/kinds'
 import { notifyFailure } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading } from '../../shared/ui/states'
+import { useUnsaved } from '../../shared/ui/unsaved'
 import { t } from '../../text'
 
 const pasted = 'pasted.yaml'
@@ -89,6 +90,7 @@ function Planned({ cluster, held, setHeld, prune, setPrune, open, setOpen }: Pla
     queryFn: ({ signal }) => askPlan(cluster.id, { documents, ...(prune && { prune }) }, signal),
     retry: false, gcTime: 0, staleTime: Infinity, refetchOnWindowFocus: false,
   })
+  useUnsaved(documents.length > 0 && plan.data?.changes.length !== 0) // files can contain secrets, so they have no draft
   const found = plan.isError ? places(problemOf(plan.error), settled) : []
   const faulty = plan.isError && problemOf(plan.error).status === 422
   const shown = open && held.find((one) => one.path === open.path)

@@ -11,6 +11,7 @@ import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { number, t } from '../../text'
 import { Backends } from './Backends'
+import { Policy } from './Policy'
 import { useBalancer } from './queries'
 import { Requests } from './Requests'
 
@@ -25,6 +26,7 @@ export default function BalancerScreen({ cluster, route }: { cluster: Cluster; r
       </PageHeader>
       {dialog}
       <Drains cluster={cluster} nodes={nodes} ask={ask} />
+      <Policy cluster={cluster} />
       <Shown of={balancer}>
         {(data) => (
           <>

@@ -68,6 +68,6 @@ export function useDrifts(clusters: readonly Cluster[]): ReadonlyMap<string, Hom
     const latest = summary?.promotions?.[0]
     return [cluster.id, { summary, source: latest && sourceName(latest, cluster, clusters), stale: !data || !!error || !reachable(cluster), error }]
   })), [clusters, results, stored])
-  useEffect(() => write('drift', Object.fromEntries([...drifts].map(([id, one]) => [id, one.summary]))), [drifts])
+  useEffect(() => void write('drift', Object.fromEntries([...drifts].map(([id, one]) => [id, one.summary]))), [drifts])
   return drifts
 }

@@ -12,10 +12,12 @@ import { Fields } from '../../shared/form/Fields'
 import { isType } from '../../shared/form/order'
 import { useActions } from '../../shared/router/actions'
 import { href } from '../../shared/router/router'
+import { kindTitle } from '../../shared/ui/kinds'
 import { Loading } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
-import { aids } from './aids'
+import { aids, hasDefaults } from './aids'
+import { CertificateInput } from './certificates/CertificateInput'
 import { Conflict } from './Conflict'
 import { TestResult, useConnectionTest } from './ConnectionTest'
 import './definitions.css'
@@ -36,7 +38,8 @@ interface Props extends Subject {
 }
 
 export function Editor({ view = 'form', ...subject }: Props) {
-  const { cluster, kind, fields, stored } = subject
+  const { cluster, kind, fields, stored, defaults } = subject
+  const isNew = !stored && !defaults
   const editing = useEdit(subject)
   const { edit, setEdit, spec, dirty, behind } = editing
   const { box, faults, warnings, step, setStep, showFaults, leaveReview, write, review, discard, theirs, merge } = useSaving(subject, editing)
@@ -66,14 +69,14 @@ export function Editor({ view = 'form', ...subject }: Props) {
             {kind.pings && <TestResult test={test} />}
             <Button disabled={!dirty || edit.broken === true} onClick={review}>{t('save.review')}</Button>
             {kind.pings && <Button variant="default" loading={test.isPending} disabled={edit.broken === true} onClick={test.run}>{t('objects.test')}</Button>}
-            {(dirty || !stored) && <Button variant="default" onClick={discard}>{stored ? t('action.discard') : t('action.cancel')}</Button>}
-            {dirty && stored && <span className="quiet small">{t('save.unsaved')}</span>}
+            {(dirty || isNew) && <Button variant="default" onClick={discard}>{isNew ? t('action.cancel') : t('action.discard')}</Button>}
+            {dirty && !isNew && <span className="quiet small">{t('save.unsaved')}</span>}
           </div>
         )}
       </Draft>
       {step === 'review' && (
         <Review
-          cluster={cluster} fields={fields} before={stored ? edit.base : {}} title={t('save.title', { name: edit.name })} busy={write.isPending} failure={write.error} stored={stored}
+          cluster={cluster} fields={fields} before={isNew ? {} : edit.base} title={t('save.title', { name: hasDefaults(kind.name) ? kindTitle(kind) : edit.name })} busy={write.isPending} failure={write.error} stored={stored}
           wanted={{ kind: kind.name, name: edit.name.trim(), spec, version: edit.version, reason: '' }} onSave={(reason) => write.mutate(reason)} onFaults={showFaults} onClose={leaveReview}
         />
       )}
@@ -102,7 +105,7 @@ interface DraftProps extends Subject {
 }
 
 /** The fields or the text of an edit. */
-export function Draft({ cluster, kind, fields, stored, view, edit, setEdit, onName, idPrefix, spec, faults, at, warnings, warningsAt, writes, onFaults, onSave, children }: DraftProps) {
+export function Draft({ cluster, kind, fields, stored, defaults, view, edit, setEdit, onName, idPrefix, spec, faults, at, warnings, warningsAt, writes, onFaults, onSave, children }: DraftProps) {
   const names = useNames(cluster)
   const { Beside, offers } = (view === 'form' && aids[kind.name]) || {}
   const [search, setSearch] = useState('')
@@ -123,7 +126,7 @@ export function Draft({ cluster, kind, fields, stored, view, edit, setEdit, onNa
   const nameId = `${idPrefix ?? ''}name`
   // The type comes first, because it decides what else the form asks for.
   const type = view === 'form' && !parts.search ? fields.find(isType) : undefined
-  const name = !stored && (
+  const name = !stored && !defaults && (
     <div className="field definition-name">
       <label className="label" htmlFor={nameId}>{t('column.name')}</label>
       <TextInput id={nameId} value={edit.name} autoFocus={!fields.some(isType)} error={faults.find((fault) => fault.pointer === nameFault)?.message} onChange={(event) => onName(event.currentTarget.value)} />
@@ -131,10 +134,11 @@ export function Draft({ cluster, kind, fields, stored, view, edit, setEdit, onNa
   )
   const wsdl = soap && writes && <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense>
   const after = { ...shown.form.after, ...(type && { [`/${type.name}`]: <>{name}{shown.form.after?.[`/${type.name}`]}{wsdl}</> }) }
+  const certificate = (input: ReactNode) => <CertificateInput key={edit.version} cluster={cluster.id} name={edit.name.trim()} onName={onName}>{input}</CertificateInput>
   return (
-    <FormParts value={{ ...shown.form, after }}>
+    <FormParts value={{ ...shown.form, after, ...(kind.name === 'certificate' && { inputs: { '/certificate': certificate } }) }}>
       <div className={view === 'form' ? 'form definition-form' + (Beside ? ' aided' : '') : 'form wide'}>
-        {(!stored || searchable) && (
+        {(name || searchable) && (
           <div className="definition-top" data-floats={type !== undefined || undefined}>
             {!type && name}
             {searchable && <TextInput className="push" type="search" w={200} aria-label={t('form.search')} placeholder={t('form.search')} leftSection={<Search size={14} aria-hidden />} value={search} onChange={(event) => setSearch(event.currentTarget.value)} />}

@@ -1,6 +1,6 @@
 // All definitions of one kind.
 import { Button, Menu } from '@mantine/core'
-import { useMemo, useState } from 'react'
+import { lazy, Suspense, useMemo, useState } from 'react'
 import { useDefinitions } from '../../api/queries'
 import { may, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
@@ -12,21 +12,32 @@ import { go, href } from '../../shared/router/router'
 import { saveText } from '../../shared/ui/file'
 import { kindPlural, kindTitle, newKindText } from '../../shared/ui/kinds'
 import { PageHeader } from '../../shared/ui/PageHeader'
-import { Blank, Shown } from '../../shared/ui/states'
+import { Blank, Loading, Shown } from '../../shared/ui/states'
 import { toYAML } from '../../shared/values/yaml'
 import { t } from '../../text'
+import { hasDefaults } from './aids'
 import { Bulk, type BulkAct } from './Bulk'
+import { useCertificateColumns } from './certificates/summaries'
 import { searchText } from './columns'
 import { draftsOf } from './draft'
 import { useColumns } from './useColumns'
 
+const Settings = lazy(() => import('./Settings'))
+
+const none: Definition[] = []
 const id = (row: Definition) => row.name
 
 export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
+  return hasDefaults(kind.name) ? <Suspense fallback={<Loading />}><Settings cluster={cluster} kind={kind} /></Suspense> : <List cluster={cluster} kind={kind} />
+}
+
+function List({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
   const definitions = useDefinitions(cluster.id, kind.name)
   const [bulk, setBulk] = useState<{ rows: Definition[]; what: BulkAct; clear: () => void }>()
   const fields = useMemo(() => fieldsOfKind(kind), [kind])
-  const columns = useColumns(cluster, kind, fields)
+  const generic = useColumns(cluster, kind, fields)
+  const summaries = useCertificateColumns(cluster.id, kind.name === 'certificate' ? definitions.data ?? none : undefined)
+  const columns = useMemo(() => generic.toSpliced(1, 0, ...summaries), [generic, summaries])
   const writes = may(cluster, writerOf(kind.name))
   const make = href(['c', cluster.id, 'new', kind.name])
   const add = writes && <Button component="a" href={make} data-new>{newKindText(kind)}</Button>

@@ -14,8 +14,9 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { definitionLabel } from '../../shared/ui/kinds'
 import { Failed } from '../../shared/ui/states'
-import { diff } from '../../shared/values/diff'
+import { diff, same } from '../../shared/values/diff'
 import { t } from '../../text'
+import { useReadableChanges } from './certificates/summaries'
 import { dryRun, fieldWarnings, specFaults, type Wanted } from './save'
 import { StopsOf } from './Stops'
 import { setWords } from './words'
@@ -46,7 +47,9 @@ export function Review(props: Props) {
   const plan = useQuery({ queryKey: ['plan', cluster.id, wanted], queryFn: () => dryRun(cluster, wanted), retry: false, gcTime: 0, staleTime: Infinity })
   const refused = plan.isError ? problemOf(plan.error) : undefined
   // The server's diff is what will be stored. It also has other users' changes if the draft is outdated.
-  const reviewed = plan.data && (stored?.version ?? 0) === wanted.version ? plan.data.changes.filter((one) => one.kind === wanted.kind).flatMap((one) => one.diff) : changes
+  const fromDefaults = !stored && !same(before, {}) // the server would list every field
+  const reviewed = plan.data && !fromDefaults && (stored?.version ?? 0) === wanted.version ? plan.data.changes.filter((one) => one.kind === wanted.kind).flatMap((one) => one.diff) : changes
+  const readable = useReadableChanges(cluster.id, reviewed)
   const users = plan.data?.changes.filter((one) => one.kind !== wanted.kind) ?? []
   const disables = changes.some((change) => change.pointer === '/enabled' && change.after === false)
   const reconnects = stored?.kind === 'tunnel' && getAt(before, ['enabled']) !== false && !disables
@@ -62,7 +65,7 @@ export function Review(props: Props) {
           if (!refused && !busy) onSave(reason || because)
         }}
       >
-        <DiffTable changes={reviewed} secrets={secrets} />
+        <DiffTable changes={readable} secrets={secrets} />
         {users.length > 0 && <UserChanges users={users} />}
         <div style={{ marginTop: 'var(--sb-3)' }} role="status">
           {plan.isPending && <span className="quiet">{t('save.checking')}</span>}

@@ -22,3 +22,6 @@ export const counted = ['service', 'channel', 'outgoing'] as const
 export type Counted = (typeof counted)[number]
 
 export const countedKind = (kind: string): Counted | undefined => counted.find((one) => one === kind)
+
+/** A cluster has at most one definition of these kinds, and their defaults apply without it. */
+export const hasDefaults = (kind: string): boolean => kind === 'balancer' || kind === 'monitoring'

@@ -19,11 +19,12 @@ export function readDraft(cluster: string, kind: string, name: string): Draft {
   return read(key(cluster, kind, name), shape, null)
 }
 
-/** Keeps a draft, or forgets it when it says what is stored. */
-export function keepDraft(place: [cluster: string, kind: string, name: string], fields: Field[], draft: { name?: string; spec: unknown; base: unknown; version: number }): void {
+/** Keeps a draft, or forgets it when it says what is stored. Returns false if a part of the edit is not in the draft. */
+export function keepDraft(place: [cluster: string, kind: string, name: string], fields: Field[], draft: { name?: string; spec: unknown; base: unknown; version: number }): boolean {
   const spec = withoutEmbedded(withoutSecrets(fields, known(fields, draft.spec), draft.base), draft.base)
-  if (same(spec, draft.base)) write(key(...place), undefined)
-  else write(key(...place), { ...draft, format, spec, at: new Date().toISOString() })
+  const unchanged = same(spec, draft.base)
+  const written = write(key(...place), unchanged ? undefined : { ...draft, format, spec, at: new Date().toISOString() })
+  return (written || unchanged) && same(spec, draft.spec)
 }
 
 export function forgetDraft(cluster: string, kind: string, name: string): void {

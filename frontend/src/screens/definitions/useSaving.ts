@@ -6,11 +6,11 @@ import { go, href } from '../../shared/router/router'
 import { t } from '../../text'
 import { forgetDraft } from './draft'
 import { conflictOf, nameFault, specFaults } from './save'
-import { asStored, type Edit, type Editing, type Subject } from './useEdit'
+import { asDefaults, asStored, type Edit, type Editing, type Subject } from './useEdit'
 import { useWrite } from './useWrite'
 
 /** The way of an edit to what is stored: its faults, the review, the write, a conflict; or it is given up. */
-export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, setEdit, spec, behind }: Editing) {
+export function useSaving({ cluster, kind, fields, stored, defaults }: Subject, { edit, setEdit, spec, behind }: Editing) {
   const [faults, setFaults] = useState<Fault[]>([])
   const [warnings, setWarnings] = useState<Fault[]>([])
   const [step, setStep] = useState<'review' | 'conflict'>()
@@ -57,6 +57,7 @@ export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, se
     setFaults([])
     setWarnings([])
     if (stored) setEdit(asStored(stored))
+    else if (defaults) setEdit(asDefaults(defaults))
     else go(href(['c', cluster.id, 'd', kind.name]))
   }
   const merge = (theirs: Definition, merged: unknown) => {

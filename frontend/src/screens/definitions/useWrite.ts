@@ -3,6 +3,7 @@ import type { Cluster, Definition, Kind, Written } from '../../api/types'
 import { go, href } from '../../shared/router/router'
 import { notify } from '../../shared/ui/notice'
 import { t } from '../../text'
+import { hasDefaults } from './aids'
 import { forgetDraft } from './draft'
 import { save } from './save'
 import { type Done, offerUndo } from './undo'
@@ -41,7 +42,7 @@ export function useWrite({ cluster, kind, stored, edit, spec, onDone, onRefused 
       queries.setQueryData(['c', cluster.id, 'definition', kind.name, written.name], written)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       tell(written)
-      if (!stored) go(pageOf(written.name))
+      if (!stored && !(hasDefaults(kind.name) && location.hash.split('?')[0] === list)) go(pageOf(written.name))
     },
     onError: onRefused,
   })

@@ -13,6 +13,7 @@ import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 import { Actions } from './Actions'
 import { Detail } from './Detail'
+import { Drafts } from './Drafts'
 import './integrations.css'
 import { CountCells, CountHeads, Mark, typeText } from './marks'
 import { useIntegrations } from './queries'
@@ -31,6 +32,7 @@ function List({ cluster }: { cluster: Cluster }) {
       <PageHeader title={t('place.integrations')} help={t('integrations.help')} command={{ cluster, words: ['integrations'] }}>
         {!!all.data?.items.length && create}
       </PageHeader>
+      {may(cluster, 'developer') && <Drafts cluster={cluster} />}
       <Shown of={all} isNew>
         {({ items }) => (
           <PlainList rows={items} text={searchText} empty={<Blank icon={Workflow} title={t('integrations.empty')} help={t('integrations.empty.help')}>{create}</Blank>}>

@@ -1,10 +1,12 @@
 import { useEffect, useRef, useState } from 'react'
 import { type Edit, writeDraft } from '../../shared/packages/drafts'
+import { useUnsaved } from '../../shared/ui/unsaved'
 
 /** The edit of a package, kept as a draft while it goes on. forget: nothing more is kept of it. */
 export function usePackageEdit(cluster: string, name: string, first: Edit) {
   const [edit, setEdit] = useState(first)
   const [kept, setKept] = useState(true)
+  useUnsaved(!kept)
   const latest = useRef<Edit | undefined>(edit)
   if (latest.current) latest.current = edit
   useEffect(() => {

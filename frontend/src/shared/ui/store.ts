@@ -11,12 +11,14 @@ export function read<T>(key: string, shape: ZodMiniType<T>, otherwise: T): T {
   }
 }
 
-export function write(key: string, value: unknown): void {
+/** Returns false if the store is full or forbidden. */
+export function write(key: string, value: unknown): boolean {
   try {
     if (value === undefined) localStorage.removeItem('signalbox.' + key)
     else localStorage.setItem('signalbox.' + key, JSON.stringify(value))
+    return true
   } catch {
-    // A full or forbidden store: remembering is a convenience, the screen works without.
+    return false
   }
 }
 

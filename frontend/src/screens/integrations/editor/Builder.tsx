@@ -9,13 +9,14 @@ import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Loading, Shown } from '../../../shared/ui/states'
 import { t } from '../../../text'
 import './builder.css'
-import { draftId, editDraft, getDraft, newDraft, setDraft, useDraft } from './draft'
+import { editDraft, getDraft, newDraft, restoreDraft, setDraft, useDraft } from './draft'
 import { Editor } from './Editor'
 import { Gallery } from './Gallery'
 import { galleryQuery } from './queries'
 import { withSample } from './Sample'
 import type { Outcome } from './Save'
 import { Saved } from './Saved'
+import { draftId } from './stored'
 
 /** `edit` names a saved integration, and `message` or `rejected` the input to use as its sample. */
 export default function Builder({ cluster, route }: { cluster: Cluster; route: Route }) {
@@ -25,6 +26,7 @@ export default function Builder({ cluster, route }: { cluster: Cluster; route: R
 }
 
 function New({ cluster, id }: { cluster: Cluster; id: string }) {
+  useState(() => restoreDraft(id)) // before the first render, which would show the gallery
   const draft = useDraft(id)
   const [outcome, setOutcome] = useState<Outcome>()
   // A link to this page does not change the address, but must still open the gallery.
@@ -48,6 +50,7 @@ function Existing({ cluster, id, name, message }: { cluster: Cluster; id: string
     queryFn: async ({ signal }) => {
       const opened = await api.openIntegration(cluster.id, { name }, { signal })
       // Unsaved changes are retained; if they are based on an earlier version, saving reports the conflict.
+      restoreDraft(id, opened)
       const previous = getDraft(id)
       if (!previous || (previous.version === 0 && previous.opened?.base !== opened.base)) setDraft(id, newDraft(opened.model, [], opened))
       return opened.base

@@ -91,8 +91,8 @@ function Header({ entries, onSaved, onDiscard }: Exits & { entries: readonly Ent
 }
 
 function Notices() {
-  const { draft: { opened, failure }, edit } = useEditing()
-  const lines = [opened?.legacy && t('builder.legacy'), !!opened?.edited.length && t('builder.edited', { files: opened.edited.join(', ') }), ...opened?.warnings ?? []].filter((line) => typeof line === 'string')
+  const { draft: { opened, failure, restored, sample }, edit } = useEditing()
+  const lines = [!!restored && !sample && t('drafts.restored'), opened?.legacy && t('builder.legacy'), !!opened?.edited.length && t('builder.edited', { files: opened.edited.join(', ') }), ...opened?.warnings ?? []].filter((line) => typeof line === 'string')
   return (
     <>
       {lines.length > 0 && <div className="box warn small" role="status">{lines.map((line) => <div key={line}>{line}</div>)}</div>}

@@ -1,9 +1,11 @@
-// The state of the editor. Drafts stay in memory, because samples and constants can be confidential.
+// The state of the editor. Only its memory has samples and typed values; see stored.ts.
 import { useSyncExternalStore } from 'react'
 import { getAt, type Path } from '../../../api/pointer'
 import type {
-  Cluster, IntegrationAnalysis, IntegrationDescription, IntegrationModel, IntegrationNewDefinition, IntegrationOpened, IntegrationPreview, IntegrationSample,
+  IntegrationAnalysis, IntegrationDescription, IntegrationModel, IntegrationNewDefinition, IntegrationOpened, IntegrationPreview, IntegrationSample,
 } from '../../../api/types'
+import { setUnsaved } from '../../../shared/ui/unsaved'
+import { forgetStored, readStored, storeDraft } from './stored'
 
 export type List = 'steps' | 'targets'
 
@@ -58,6 +60,8 @@ export interface Draft {
   version: number
   synced?: number
   failure?: unknown
+  /** When the draft was stored, if it was restored. */
+  restored?: string
 }
 
 let parts = 0
@@ -88,20 +92,24 @@ export function freeName(name: string, isUsed: (name: string) => boolean, separa
 const drafts = new Map<string, Draft>()
 const listeners = new Set<() => void>()
 
-/** `name` is empty for a new integration. */
-export const draftId = (cluster: Cluster, name: string): string => JSON.stringify([cluster.id, cluster.signed_in_as, name])
-
 export const getDraft = (id: string): Draft | undefined => drafts.get(id)
-
-function warnOfLoss(event: BeforeUnloadEvent): void {
-  if ([...drafts.values()].some((draft) => draft.version > 0)) event.preventDefault()
-}
 
 export function setDraft(id: string, draft: Draft | undefined): void {
   if (draft) drafts.set(id, draft)
   else drafts.delete(id)
-  window.addEventListener('beforeunload', warnOfLoss)
+  if (draft && draft.version > 0) {
+    setUnsaved(id, !storeDraft(id, draft))
+  } else {
+    forgetStored(id)
+    setUnsaved(id, false)
+  }
   for (const listener of listeners) listener()
+}
+
+/** Loads a stored draft, unless one is being edited. `opened` is the saved integration that it changes. */
+export function restoreDraft(id: string, opened?: IntegrationOpened): void {
+  const stored = drafts.get(id)?.version ? undefined : readStored(id, opened)
+  if (stored) drafts.set(id, { ...newDraft(stored.model, []), ...stored, version: 1 })
 }
 
 /** Applies a change by the user, which outdates the preview. */

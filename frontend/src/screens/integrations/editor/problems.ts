@@ -3,9 +3,10 @@ import { privateNetwork } from '../../../shared/connections/network'
 import { t } from '../../../text'
 import { typeOf } from './Connection'
 import type { Draft } from './draft'
+import { withheldAt } from './stored'
 
 /** The server's problems, and those of new HTTP connections, which are not part of the model. */
-export function problemsOfDraft({ preview, analysis, model, definitions }: Draft): IntegrationProblem[] {
+export function problemsOfDraft({ preview, analysis, model, definitions, restored }: Draft): IntegrationProblem[] {
   const connections = model.targets.flatMap(({ connection }, i) => {
     const spec = definitions.find((one) => one.name === connection && typeOf(one) === 'http')?.spec as { url?: string; allow?: string[] } | undefined
     if (!spec) return []
@@ -14,5 +15,6 @@ export function problemsOfDraft({ preview, analysis, model, definitions }: Draft
     if (!/^https?:\/\/[^\s/{}][^\s{}]*$/i.test(spec.url ?? '')) return problem('url', t('guide.error.url'))
     return network !== '' && !spec.allow?.length ? problem('allow', t('builder.error.allow', { network })) : []
   })
-  return [...preview?.problems ?? [], ...analysis?.questions ?? [], ...connections]
+  const missing = (restored ? withheldAt({ ...model, sample: '' }) : []).map((at) => ({ at, code: '', message: t('drafts.withheld') }))
+  return [...missing, ...preview?.problems ?? [], ...analysis?.questions ?? [], ...connections]
 }

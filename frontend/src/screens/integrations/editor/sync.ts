@@ -123,8 +123,8 @@ async function describeTarget(request: Request, draft: Draft, index: number): Pr
   if (isCurrent && !part.match) return draft
   const model = follows ? put(draft.model, ['targets', index, 'fields'], undefined) : draft.model
   const description = await request('describe', { model, target: index, definitions: draft.definitions, document: part.document?.text, match: part.match })
-  // Opening an integration does not change it.
-  const isOpening = draft.opened && part.settings === undefined && !follows && !part.match
+  // Opening an integration or restoring a draft does not change it.
+  const isOpening = (draft.opened ?? draft.restored) && part.settings === undefined && !follows && !part.match
   const result = isOpening || description.error ? draft.model : description.model
   const proposed = result.targets[index] ?? target
   const hasChosen = !!target.fields?.length && part.choices !== choicesOf(target)

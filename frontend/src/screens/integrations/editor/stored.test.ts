@@ -1,0 +1,79 @@
+import { afterEach, expect, it, vi } from 'vitest'
+import type { Cluster, IntegrationModel } from '../../../api/types'
+import { hasUnsaved } from '../../../shared/ui/unsaved'
+import { type Draft, editDraft, getDraft, newDraft, put, restoreDraft, setDraft } from './draft'
+import { problemsOfDraft } from './problems'
+import { draftId, listStored } from './stored'
+
+const cluster = { id: 'c', signed_in_as: 'ann' } as Cluster
+const id = draftId(cluster, '')
+const everything = () => Object.keys(localStorage).map((key) => localStorage.getItem(key)).join()
+const plain: IntegrationModel = { version: 1, name: 'orders', source: {}, targets: [{ name: 'db', fields: [{ to: 'id', value: { from: 'id' } }] }] }
+
+function edit(draft: Draft): void {
+  setDraft(id, draft)
+  editDraft(id, (now) => now)
+}
+
+/** Leaves only what is stored, like a restart. */
+function restart(): void {
+  const stored = Object.keys(localStorage).map((key) => [key, localStorage.getItem(key) ?? ''] as const)
+  setDraft(id, undefined)
+  for (const [key, value] of stored) localStorage.setItem(key, value)
+}
+
+afterEach(() => {
+  vi.unstubAllGlobals()
+  setDraft(id, undefined)
+})
+
+it('stores no sample, no value from it and no secret, and demands the missing values', () => {
+  const model: IntegrationModel = {
+    ...plain, sample: '[{"id":"PRIVATE"}]',
+    source: { job: { payload: { pin: 'PRIVATE' } }, request: { connection: 'api', params: { code: { constant: 'PRIVATE' } } } },
+    steps: [{ filter: { any: [{ field: 'id', is: 'eq', value: 'PRIVATE' }, { field: 'id', is: 'in', values: ['PRIVATE'] }] } }],
+    targets: [{ name: 'db', example: '{"id":"PRIVATE"}', fields: [{ to: 'id', value: { from: 'id', default: 'PRIVATE' } }, { to: 'auth', value: { template: 'Bearer PRIVATE-1234' } }] }],
+  }
+  edit({
+    ...newDraft(model, [{ kind: 'outgoing', name: 'api', spec: { url: 'https://ann:PRIVATE@example.com', password: 'PRIVATE' } }]),
+    sample: { name: 'PRIVATE.csv', content: 'PRIVATE' },
+    analysis: { model, records: 'PRIVATE', questions: [], lists: [], added: [], removed: [] },
+    preview: { problems: [], stages: [], files: { 'a.test.ts': 'PRIVATE' } },
+    records: { list: 'items', error: 'PRIVATE' },
+  })
+  expect(everything()).toContain('orders')
+  expect(everything()).not.toContain('PRIVATE')
+  expect(hasUnsaved()).toBe(true)
+  restart()
+  restoreDraft(id)
+  expect(problemsOfDraft(getDraft(id) as Draft).map((one) => one.at)).toEqual([
+    'source.job.payload', 'source.request.params.code.constant', 'steps.0.filter.any.0.value', 'steps.0.filter.any.1.values.0',
+    'targets.0.fields.0.value.default', 'targets.0.fields.1.value.template',
+  ])
+})
+
+it('lists a draft for its user only, until it is discarded', () => {
+  setDraft(id, newDraft(plain, []))
+  expect(listStored(cluster)).toEqual([])
+  editDraft(id, (now) => now)
+  expect(hasUnsaved()).toBe(false)
+  expect(listStored(cluster)).toMatchObject([{ id, name: 'orders', isNew: true }])
+  expect(listStored({ ...cluster, signed_in_as: 'an' })).toEqual([])
+  setDraft(id, undefined)
+  expect(listStored(cluster)).toEqual([])
+})
+
+it('retains the base, values and sample of a saved integration', () => {
+  const model = put({ ...plain, sample: '["PRIVATE"]' }, ['targets', 0, 'fields', 0, 'value'], { constant: 'EUR' })
+  edit(newDraft(model, [], { model, base: 'v1', edited: [] }))
+  expect(everything()).not.toContain('PRIVATE')
+  restart()
+  restoreDraft(id, { model, base: 'v2', edited: [] })
+  expect(getDraft(id)).toMatchObject({ model, opened: { base: 'v1' } })
+})
+
+it('asks before closing if the store is full', () => {
+  vi.stubGlobal('localStorage', { removeItem: () => undefined, setItem: () => { throw new Error('quota') } })
+  edit(newDraft(plain, []))
+  expect(hasUnsaved()).toBe(true)
+})

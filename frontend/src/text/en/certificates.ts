@@ -1,0 +1,28 @@
+import type { Text } from '../text'
+
+export const certificates = {
+  'cause.certificate_file_unreadable': '{file} is damaged, or is neither a certificate nor a private key. Remove it.',
+  'cause.certificate_key_encrypted': 'The key in {file} has a passphrase. Export it without one, or together with the certificate as a .pfx file.',
+  'cause.certificate_key_mismatch': 'The private key does not belong to the certificate, or the files have several keys. Use only the key with which the certificate was requested.',
+  'cause.certificate_missing': 'These files have no certificate yet. Add the certificate file.',
+  'cause.certificate_password_needed': '{file} is protected. Enter its password.',
+  'cause.certificate_password_wrong': 'This password does not open {file}. Enter it again.',
+  'cause.certificate_too_many': 'The files have too many certificates. Upload only your own and those of its issuers.',
+  'certificate.add': 'Add files',
+  'certificate.editText': 'Paste or edit as text',
+  'certificate.expired': 'Expired {day}',
+  'certificate.formats': 'Certificate, chain and key in any order: .pem, .crt, .der, .p7b, .key or .pfx',
+  'certificate.future': 'Starts {day}',
+  'certificate.hosts': 'Hosts',
+  'certificate.issuer': 'Issued by',
+  'certificate.noKey': 'These files have no private key. Add the key file, unless the key below belongs to this certificate. The review checks that.',
+  'certificate.older': 'This cluster runs an earlier release, which cannot read uploaded files. Remove them, and paste the certificate as text.',
+  'certificate.onNodes': 'In a file on the nodes',
+  'certificate.open': 'Open',
+  'certificate.password': 'Password of the file',
+  'certificate.showText': 'Show as text',
+  'certificate.summary': '{hosts}; valid until {day}; issued by {issuer}; serial number {serial}',
+  'certificate.tooLarge': '{file} is too large for a certificate. The limit is 512 KiB.',
+  'certificate.until': 'Valid until',
+  'certificate.upload': 'Upload files',
+} satisfies Record<string, Text>

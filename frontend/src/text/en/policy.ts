@@ -1,0 +1,25 @@
+import type { Text } from '../text'
+
+export const policy = {
+  'policy.channels': 'A channel can have its own policy.',
+  'policy.help.address': 'Requests from one client address go to the same node, unless it is overloaded.',
+  'policy.help.cookie': 'Requests with the same value of this cookie go to the same node, unless it is overloaded:',
+  'policy.help.header': 'Requests with the same value of this header go to the same node, unless it is overloaded:',
+  'policy.help.least_requests': 'Each request goes to the less busy of two random nodes.',
+  'policy.help.random': 'Each request goes to a random node, according to the weights.',
+  'policy.help.round_robin': 'The nodes take turns, according to their weights.',
+  'policy.help.sticky': 'A cookie returns each client to its previous node.',
+  'policy.local': 'Local first: the node that receives a request handles it while it has spare capacity, which is faster. With little traffic, one node may therefore handle everything. Once it is busy, requests are distributed.',
+  'policy.name.address': 'By client address',
+  'policy.name.cookie': 'By cookie',
+  'policy.name.header': 'By header',
+  'policy.name.least_requests': 'Fewest requests',
+  'policy.name.random': 'Random',
+  'policy.name.round_robin': 'Round robin',
+  'policy.name.sticky': 'Sticky sessions',
+  'policy.strict': 'Strict round robin',
+  'policy.title': 'Policy: {name}',
+  'policy.titleLocal': 'Policy: {name}, local first',
+  'policy.useLocal': 'Use local first',
+  'policy.useStrict': 'Use strict round robin',
+} satisfies Record<string, Text>
