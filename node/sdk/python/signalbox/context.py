@@ -177,7 +177,10 @@ class Context:
         """
         encode(data, "the signal")
         target = given(workflow=name_of(workflow), run=str(run) if isinstance(run, int) else run)
-        return convert(self.host("workflow.signal", {**target, **given(name=name, data=data, id=id, version=version)}), Signaled)
+        receipt = self.host("workflow.signal", {**target, **given(name=name, data=data, id=id, version=version)})
+        result = Signaled(duplicate=receipt.get("duplicate", False))
+        result.consumed = receipt.get("consumed", False)
+        return result
 
     def workflow(self, workflow: str | Service[..., Any], run: str | int) -> WorkflowRun | None:
         """Returns the progress of a run, or None if it has not started or retention has deleted it."""

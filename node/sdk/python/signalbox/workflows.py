@@ -32,13 +32,26 @@ class WorkflowStart:
     """Whether that run has a different input."""
 
 
+class _Receipt:
+    """Stores `consumed` outside the fields and `__dict__`, because services forward the result to types without it."""
+
+    __slots__ = ("_consumed",)
+
+    @property
+    def consumed(self) -> bool:
+        """Whether the signal has ended a wait. Otherwise it is stored for a later one."""
+        return getattr(self, "_consumed", False)
+
+    @consumed.setter
+    def consumed(self, value: bool) -> None:
+        self._consumed = value
+
+
 @dataclass
-class Signaled:
+class Signaled(_Receipt):
     """The result of `ctx.signal`."""
 
     duplicate: bool = False
-    consumed: bool = False
-    """Whether it has ended a wait. Otherwise it is stored for a later one."""
 
 
 @dataclass

@@ -1,10 +1,11 @@
 import random
 import unittest
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from datetime import date, datetime, timedelta, timezone
 
 from signalbox import Child, ServiceError, Step, StepError, service, workflow
 from signalbox.testing import FakeClock, FakeContext, call, run_workflow
+from signalbox.workflows import Signaled
 
 
 def fail(status):
@@ -148,6 +149,19 @@ class Workflows(unittest.TestCase):
         ctx = FakeContext(runs=[{"workflow": "approval", "id": "1", "state": "waiting", "awaits": ["approved"]}])
         assert (ctx.workflow(approval, 1).finished, ctx.workflow(approval, 2)) == (False, None)
         assert [ctx.signal(approval, 1, name).consumed for name in ("approved", "rejected")] == [True, False]
+
+    def test_consumed_is_only_an_attribute(self):
+        ctx = FakeContext(runs=[{"workflow": "approval", "id": "1", "state": "waiting", "awaits": ["approved"]}])
+        result = ctx.signal(approval, 1, "approved")
+        assert result.consumed
+        assert result == type(result)(duplicate=False)
+        assert asdict(result) == vars(result) == {"duplicate": False}
+
+        @service("forward")
+        def forward(c, no) -> Signaled:
+            return c.signal(approval, no, "approved")
+
+        assert call(forward, 1, ctx) in ({"duplicate": False}, Signaled())
 
     def test_start_and_signal(self):
         order = workflow("order", id=lambda no: no)(lambda w, no: None)
