@@ -279,7 +279,7 @@ export const sale = workflow({ name: "sale", input: Order, run(w, o) { w.step("h
 		t.Helper()
 		got := r.text(v, err)
 		kittest.WantText(t, got, "the inputs of 2 of 2 open runs fail", "2 of 2 open runs have a step or undo that fails the new input schema of free", "2 of 2 open runs may still call bill")
-		kittest.WantNoText(t, got, "call hold")
+		kittest.WantText(t, got, "2 of 2 open runs may still call hold") // its recorded input fails
 	}
 	warned(r.API.Check(ctx, api.CheckRequest{Packages: strict}))
 	warned(r.API.Plan(ctx, api.PlanRequest{Documents: []api.Document{}, Packages: strict}))

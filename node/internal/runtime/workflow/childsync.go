@@ -44,7 +44,13 @@ func (m *Runner) checkChildren(q request) (obstacle *parking) {
 			return &parking{Reason: api.ParkedStepFailed, Problem: err.Error()}
 		}
 		m.cfg.Services.Validator(s.Service).Validate(orNull([]byte(s.Input)), func(v service.Violation) {
-			problem := fmt.Sprintf("the input of child %.200q does not match the schema of %s at %q", s.Name, s.Service, v.Pointer())
+			problem := fmt.Sprintf("the input of child %.200q does not match the schema of %s", s.Name, s.Service)
+			if len(v.Path) > 0 {
+				problem += fmt.Sprintf(" at %q", v.Pointer())
+			}
+			if v.Names { // any other message can quote a value
+				problem += ": " + v.Message
+			}
 			obstacle = &parking{Reason: api.ParkedCodeFailed, Problem: textlimit.Bytes(problem, maxText)}
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
@@ -78,12 +79,26 @@ func (m *Runner) describe(r *run) api.WorkflowRun {
 	if open && r.Parked == nil && r.usage() >= warnAtUsage {
 		out.Warning = fmt.Sprintf("the history uses %d%% of its limit, at which the run is parked", r.usage())
 	}
+	out.Warning = cmp.Or(out.Warning, m.limitWarning(r))
 	for _, s := range r.Steps {
 		e := s.WorkflowEvent
 		e.Input = nil
 		out.Pending = append(out.Pending, e)
 	}
 	return out
+}
+
+// limitWarning names a step that has been ready for some time, and to which the limits of a connection apply.
+func (m *Runner) limitWarning(r *run) string {
+	if m.cfg.Limits == nil || r.halted() {
+		return ""
+	}
+	for _, s := range r.with(stepReady) {
+		if r.now().Sub(s.Began) > time.Second && m.cfg.Limits.Applies(Transport+"/"+r.Workflow, s.Service) {
+			return title(s.WorkflowEvent) + " has not started; its service uses a rate-limited or throttled connection"
+		}
+	}
+	return ""
 }
 
 func (r *run) overdue() bool {
@@ -110,6 +125,8 @@ func (r *run) problem() string {
 		return r.Parked.Problem + ". Deploy a correction and migrate the run, or cancel it"
 	case r.overdue():
 		return "the run should have continued. Check that a node accepts work, the workflow's concurrency, and whether its step waits for a throttled or rate-limited connection"
+	case len(r.with(stepUnknown)) > 0 && r.Closed:
+		return title(steps[0].WorkflowEvent) + " may have happened, and the closed run ends once that is known. Check the remote system; settle it with its result if it happened, and as failed if not"
 	case len(r.with(stepUnknown)) > 0 && len(r.retryable()) == 0:
 		return title(steps[0].WorkflowEvent) + " may have happened, and the undo waits for that. Check the remote system; settle it with its result if it happened, and as failed if not"
 	case len(steps) > 0:

@@ -3,14 +3,11 @@ package workflow
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -36,6 +33,14 @@ func (m *Runner) rerun(ctx context.Context, r *run, a action, hash string) (warn
 	warnings, err = m.rerunWarnings(ctx, r)
 	if err != nil {
 		return nil, odb.Errorf(odb.Unavailable, "rerun", r.ID, "%w", err)
+	}
+	restored, err := m.RestoredAt(ctx)
+	if err != nil {
+		return nil, odb.Errorf(odb.Unavailable, "rerun", r.ID, "%w", err)
+	}
+	if r.endedAt().Before(restored) { // a restore pauses only open runs
+		r.Confirm = true
+		warnings = append(warnings, restoredRerunWarning)
 	}
 	r.startAgain(hash, a.account)
 	_, obstacle, err := m.replay(ctx, r, hash)
@@ -133,9 +138,8 @@ func (m *Runner) rerunWarnings(ctx context.Context, r *run) ([]string, error) {
 	if len(signals) > 0 {
 		warnings = append(warnings, "earlier signals do not count, and must be sent again with new IDs: "+enumerate(signals))
 	}
-	once, onceErr := m.onceWarnings(ctx, r)
-	restored, restoreErr := m.restoreWarnings(ctx, r)
-	return slices.Concat(once, warnings, restored), errors.Join(onceErr, restoreErr)
+	once, err := m.onceWarnings(ctx, r)
+	return append(once, warnings...), err
 }
 
 func (m *Runner) onceWarnings(ctx context.Context, r *run) (warnings []string, err error) {
@@ -160,22 +164,6 @@ func (m *Runner) onceWarnings(ctx context.Context, r *run) (warnings []string, e
 		warnings = append(warnings, "not all ctx.once keys of its steps are known, and ctx.once skips those that still have results (signalbox once list)")
 	}
 	return warnings, nil
-}
-
-// restoreWarnings reports a run whose latest change precedes a restored backup. A restore pauses only open runs.
-func (m *Runner) restoreWarnings(ctx context.Context, r *run) ([]string, error) {
-	if m.cfg.Marks == nil {
-		return nil, nil
-	}
-	mark, err := record.RestoredBackup.Read(ctx, m.cfg.Marks)
-	if err != nil {
-		return nil, err
-	}
-	// The mark's time is truncated to seconds.
-	if at, err := time.Parse(time.RFC3339, mark.Value); err == nil && r.Updated.Before(at.Add(time.Second)) {
-		return []string{"the run was restored from a backup, and may have been rerun or completed manually since; check the remote systems"}, nil
-	}
-	return nil, nil
 }
 
 // enumerate lists the first distinct names.

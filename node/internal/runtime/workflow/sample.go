@@ -36,7 +36,7 @@ type sampledGroup struct {
 
 type sampledRun struct {
 	stored map[string][]json.RawMessage // its input, and those of its pending steps and possible undos, by service
-	called map[string]bool              // the services of its completed steps
+	called map[string][]json.RawMessage // the inputs of its completed steps, by service
 	ending bool
 }
 
@@ -117,14 +117,14 @@ func (m *Runner) readSample(ctx context.Context, g *sampledGroup, groups int) er
 }
 
 func (r *run) sample() sampledRun {
-	s := sampledRun{stored: map[string][]json.RawMessage{}, called: map[string]bool{}, ending: r.Ending != ""}
+	s := sampledRun{stored: map[string][]json.RawMessage{}, called: map[string][]json.RawMessage{}, ending: r.Ending != ""}
 	s.stored[r.Workflow] = []json.RawMessage{orNull(r.input())}
 	for _, pending := range r.Steps {
 		s.stored[pending.Service] = append(s.stored[pending.Service], orNull(pending.Input))
 	}
 	for i, e := range r.events {
 		if e.Kind == kindStep && i >= r.Past {
-			s.called[e.Service] = true
+			s.called[e.Service] = append(s.called[e.Service], orNull(e.Input))
 		}
 	}
 	for _, i := range r.undoable() {
@@ -187,11 +187,22 @@ func (t *tally) add(g sampledGroup, name string, validator *service.Validator, c
 		if !valid {
 			t.failing++
 		}
-		ahead = ahead || !r.ending && !r.called[name] && len(r.stored[name]) == 0
+		ahead = ahead || r.mayCallWithOldInput(name, validator)
 	}
 	if ahead && !compatible {
 		t.exposed += g.Runs
 	}
+}
+
+// mayCallWithOldInput reports whether a later step may call a service with an input that the validator rejects.
+// The run's earlier inputs for that service stand for its later ones.
+func (r sampledRun) mayCallWithOldInput(name string, validator *service.Validator) bool {
+	if r.ending {
+		return false
+	}
+	rejected := func(input json.RawMessage) bool { return len(validator.Violations(input)) > 0 }
+	hasNoExample := len(r.called[name])+len(r.stored[name]) == 0
+	return hasNoExample || slices.ContainsFunc(r.called[name], rejected)
 }
 
 func (t *tally) warning(workflow, name string) string {

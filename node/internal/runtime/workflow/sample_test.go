@@ -1,6 +1,7 @@
 package workflow
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -58,4 +59,18 @@ func TestDeploymentCheckWithManyRuns(t *testing.T) {
 	began := time.Now()
 	checkDeployment(t, m, runs)
 	testkit.Report(t, testkit.Took("check a deployment against 100,000 waiting runs", time.Since(began)).AtMost(1))
+}
+
+func TestCompletedStepStandsForLaterCalls(t *testing.T) {
+	r := newTestRun()
+	r.accept(request{Steps: []stepRequest{{Name: "a", Service: "post", Input: `{"no":1}`}}})
+	r.succeed(r.Steps[0], nil)
+	group := sampledGroup{runs: []sampledRun{r.sample()}, schemas: map[string]json.RawMessage{"post": []byte(`{"type":"object"}`)}}
+	group.Workflow, group.Runs = "saga", 1
+	for field, want := range map[string]bool{"no": false, "currency": true} {
+		got := Sample{groups: []sampledGroup{group}}.Warnings("post", []byte(`{"type":"object","required":["`+field+`"]}`))
+		if strings.Contains(fmt.Sprint(got), "1 of 1 open runs may still call post") != want {
+			t.Errorf("requiring %s: got %q, want a warning: %t", field, got, want)
+		}
+	}
 }
