@@ -66,6 +66,6 @@ func (m *Manager) approvalNotification(a *announcement) Notification {
 		Message:   message,
 		Value:     float64(a.Count),
 		Since:     a.Since,
-		URL:       m.link("workflows"),
+		URL:       m.appURL(fmt.Sprintf("todo?cluster=%.16s", m.cfg.ClusterID)),
 	}
 }

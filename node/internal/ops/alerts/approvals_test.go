@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/odb"
 )
 
 const withApprovals = `, "approvals": true`
@@ -130,5 +131,21 @@ func TestMoreApprovalsThanAreRemembered(t *testing.T) {
 		w.set(func() { w.approvals = w.approvals[:10] })
 		w.pass(minute)
 		w.expect()
+	})
+}
+
+func TestAnnouncementLinksToTheTodoList(t *testing.T) {
+	snap, err := odb.NewSnapshot(1, []odb.Definition{{ID: "1", Kind: "monitoring", Name: "monitoring", Spec: []byte(`{"console_url": "https://127.0.0.1/"}`)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	simulate(t, "a", func(w *world) {
+		m := &Manager{cfg: w.node("a").cfg}
+		m.cfg.ClusterID = "0123456789abcdef0123"
+		m.cfg.Snapshot = func() *odb.Snapshot { return snap }
+		const want = "https://127.0.0.1/#/todo?cluster=0123456789abcdef"
+		if got := m.approvalNotification(&announcement{}).URL; got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	})
 }

@@ -49,8 +49,13 @@ func (m *Manager) notification(in *incident, status string) Notification {
 	return n
 }
 
-// link returns the address of a page of the web console, or "" if this node's address is not known yet.
+// link is [Manager.appURL] for a page of this cluster.
 func (m *Manager) link(page string) string {
+	return m.appURL(fmt.Sprintf("c/%.16s/%s", m.cfg.ClusterID, page))
+}
+
+// appURL returns the address of a page of the web console, or "" if this node's address is not known yet.
+func (m *Manager) appURL(route string) string {
 	base := strings.TrimRight(odb.MonitoringOf(m.cfg.Snapshot()).ConsoleURL, "/")
 	for _, v := range m.cfg.Nodes.Views() {
 		if base == "" && v.ID == m.cfg.ID && v.Control != "" {
@@ -60,7 +65,7 @@ func (m *Manager) link(page string) string {
 	if base == "" {
 		return ""
 	}
-	return fmt.Sprintf("%s/#/c/%.16s/%s", base, m.cfg.ClusterID, page)
+	return base + "/#/" + route
 }
 
 // id is the same for every attempt to deliver the notification.
