@@ -15,6 +15,8 @@ func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers)
 		Mask:          env.Mask,
 		CountRuns:     n.workflows.CountRuns,
 		ListRuns:      workflows.List,
+		ShowRun:       workflows.Show,
+		RestoredAt:    n.workflows.RestoredAt,
 		Approvals:     n.workflows.Approvals,
 		Outcomes:      n.outcomes.Unknown,
 		FailureGroups: n.failures.MessageGroups,

@@ -47,7 +47,7 @@ func TestTodoCommandsCompleteWorkflows(t *testing.T) {
 	d.enter(command.ExitConflict, repeat)
 	for _, commands := range [][]string{d.printed("retry ship", "retry"), d.printed("rerun ship", "rerun")} {
 		d.enter(command.ExitDone, commands)
-		d.enter(command.ExitDone, commands) // no run matches
+		d.enter(command.ExitConflict, commands)
 	}
 	d.enter(command.ExitDone, d.printed("fix broken", "deploy"), "FOLDER", "code")
 	d.enter(command.ExitDone, d.printed("fix broken", "migrate"))
@@ -86,7 +86,7 @@ func TestTodoCommandsCompleteMessages(t *testing.T) {
 	d.enter(command.ExitConflict, release)
 	resend := d.printed("resend call", "resend")
 	d.enter(command.ExitDone, resend)
-	d.enter(command.ExitDone, resend) // no message matches
+	d.enter(command.ExitConflict, resend)
 	correct := d.printed("correct call", "messages correct")
 	d.enter(command.ExitDone, correct[:1], "FILE", "input.json")
 	d.write("input.json", strings.Replace(kittest.Read(t, filepath.Join(d.folder, "input.json")), "typo", "corrected", 1))
@@ -94,7 +94,7 @@ func TestTodoCommandsCompleteMessages(t *testing.T) {
 	d.enter(command.ExitConflict, correct[1:], "FILE", "input.json")
 	d.enter(command.ExitDone, d.printed("fix buggy", "deploy"), "FOLDER", "code")
 	d.enter(command.ExitDone, d.printed("fix buggy", "resend"))
-	d.enter(command.ExitDone, d.printed("resume night run", "resume"))
+	d.enterTwice(d.printed("resume night run", "resume"))
 	d.await()
 	d.wantEffects(map[string]int{"lost": 1, "down": 2, "corrected": 1, "buggy": 1})
 }
@@ -132,7 +132,7 @@ func TestTodoCommandsCompleteIntegrations(t *testing.T) {
 	d.write("record.json", strings.Replace(kittest.Read(t, filepath.Join(d.folder, "record.json")), "zwölf", "12", 1))
 	d.enter(command.ExitDone, correct[1:2], "FILE", "record.json")
 	d.enter(command.ExitConflict, correct[1:2], "FILE", "record.json")
-	d.enter(command.ExitDone, d.printed("correct stock", "discard"))
+	d.enterTwice(d.printed("correct stock", "discard"))
 	d.await()
 
 	deliver("b.csv", "SKU,Amount\nd,4\n")
@@ -149,22 +149,31 @@ func TestTodoCommandsCompleteARestore(t *testing.T) {
 	t.Parallel()
 	d := newTodoDesk(t, nodetest.Options{})
 	d.signalbox("invoke", "buy", "-d", `{"id": "1"}`)
-	d.await("approval approve buy 1")
+	d.respond(map[string]int{"charge": http.StatusNotFound})
+	d.signalbox("invoke", "ship", "-d", `{"id": "1", "path": "charge"}`)
+	d.await("approval approve buy 1", "failed_runs rerun ship 1")
+	d.respond(nil)
 	const passphrase = "a passphrase for the test"
 	d.write("passphrase", passphrase)
 	d.signalbox("set", "outgoing", "disk", "type=folder", "folder.root=backups")
 	d.Apply("{kind: backup, name: nightly, spec: {connection: disk, cron: '0 0 29 2 *', passphrase: " + passphrase + "}}")
 	file, secret, restored := filepath.Join(d.folder, "a.sbx"), filepath.Join(d.folder, "passphrase"), filepath.Join(testkit.DataDir(t), "restored")
 	d.signalbox("backup", "--to", file, "--passphrase-file", secret)
+	d.enter(command.ExitDone, d.printed("rerun ship", "rerun"))
+	d.wantEffects(map[string]int{"charge": 1})
 	kittest.Check(t, d.Stop())
 	d.Dir = restored
 	d.signalbox("restore", file, "--paused", "--passphrase-file", secret, "--node", "copy", "--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0")
 	d.Node = nodetest.Start(t, nodetest.Options{Dir: restored})
 
-	d.enter(command.ExitDone, d.printed("resume ", "signalbox resume"))
-	d.await("paused resume buy 1", "paused resume nightly 1")
-	d.enter(command.ExitDone, d.printed("resume ", "resume"))
+	kittest.WantText(t, d.signalbox("todo"), "their reruns park before each step")
+	d.enter(command.ExitDone, d.printed("rerun ship", "workflow rerun"))
+	d.enterTwice(d.printed("resume ", "signalbox resume --all"))
+	d.await("paused resume buy 1", "paused resume nightly 1", "parked_run settle ship 1")
+	d.enter(command.ExitDone, d.printed("settle ship", "workflow settle"), "RESULT", "{}")
+	d.enterTwice(d.printed("resume ", "resume"))
 	d.await("approval approve buy 1")
+	d.wantEffects(map[string]int{"charge": 1})
 }
 
 func TestTodoRolesAndJoinRequests(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
@@ -208,4 +209,11 @@ func (d *todoDesk) enter(wantCode int, commands []string, replacements ...string
 			d.t.Fatalf("%s exited with %d, want %d:\n%s", line, code, wantCode, out)
 		}
 	}
+}
+
+// enterTwice runs commands as two operators do, of whom the second gets a conflict.
+func (d *todoDesk) enterTwice(commands []string, replacements ...string) {
+	d.t.Helper()
+	d.enter(command.ExitDone, commands, replacements...)
+	d.enter(command.ExitConflict, commands, replacements...)
 }

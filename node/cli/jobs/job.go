@@ -186,6 +186,7 @@ func untilText(p *client.Pause) string {
 
 func newResume(a *app) *cobra.Command {
 	var all bool
+	var listed command.Listed
 	cmd := &cobra.Command{
 		Use: "resume JOB|--all", Short: "Resume one job or all jobs",
 		Long: `Resumes a paused job. --all ends a cluster-wide pause; jobs that were paused
@@ -202,6 +203,15 @@ individually remain paused. Runs skipped during the pause are not caught up; use
 				}
 				return a.Show(s, func(o *screen.Screen) { o.Line("the cluster-wide pause has ended") })
 			}
+			if listed.Given() {
+				before, err := c.Job(ctx, given[0])
+				if err != nil {
+					return noJob(err, "resume job %s", given[0])
+				}
+				if err := listed.Require(before.Pause != nil && listed.Includes(before.Pause.Since)); err != nil {
+					return err
+				}
+			}
 			j, err := c.ResumeJob(ctx, given[0])
 			if err != nil {
 				return noJob(err, "resume job %s", given[0])
@@ -216,6 +226,8 @@ individually remain paused. Runs skipped during the pause are not caught up; use
 		}),
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "end the cluster-wide pause")
+	listed.Register(cmd)
+	cmd.MarkFlagsMutuallyExclusive("all", "listed")
 	return cmd
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +15,7 @@ import (
 
 func newDiscard(a *app) *cobra.Command {
 	cause := ""
+	var listed command.Listed
 	cmd := &cobra.Command{
 		Use: "discard [ID…]", Short: "Resolve failed messages without processing them",
 		Long: `Marks failed messages as resolved without calling their service. They are
@@ -32,7 +34,11 @@ Instead of IDs, --cause selects all messages of a failure group.`,
 				return command.Usagef("specify either message IDs or --cause")
 			}
 			if cause != "" {
-				return a.discardGroup(ctx, c, cause)
+				return a.discardGroup(ctx, c, cause, listed)
+			}
+			given, err := stillUnresolved(ctx, c, listed, given)
+			if err != nil {
+				return err
 			}
 			var all client.DiscardedMessages
 			for ids := range slices.Chunk(given, together) {
@@ -46,18 +52,22 @@ Instead of IDs, --cause selects all messages of a failure group.`,
 		}),
 	}
 	cmd.Flags().StringVar(&cause, "cause", "", "discard the messages of a failure group, as listed by \"messages --groups\"")
+	listed.Register(cmd)
 	return cmd
 }
 
-func (a *app) discardGroup(ctx context.Context, c *client.Client, cause string) error {
+func (a *app) discardGroup(ctx context.Context, c *client.Client, cause string, listed command.Listed) error {
 	all := client.DiscardedMessages{Items: []client.Discarded{}}
-	for q := (client.MessageQuery{Cause: cause}); ; {
+	for q := (client.MessageQuery{Cause: cause, To: listed.Before(time.Time{})}); ; {
 		part, err := c.Discard(ctx, client.Discard{Query: &q})
 		if err != nil {
 			return fmt.Errorf("discard messages (%d were handled): %w", len(all.Items), err)
 		}
 		all.Items, all.Coverage = append(all.Items, part.Items...), part.Coverage
 		if q.After = part.Next; q.After == "" {
+			if err := requireListed(listed, len(all.Items) > 0, all.Coverage); err != nil {
+				return err
+			}
 			return a.discarded(all)
 		}
 		a.Note("%s so far", screen.Plural(len(all.Items), "message"))

@@ -145,7 +145,7 @@ func (a *app) decided(verb string, out client.OnceDecided) error {
 			o.Line("%s %s", verb, screen.Clean(out.Key))
 			return
 		}
-		o.Line("%s %s; resent %s", verb, screen.Clean(out.Key), screen.Plural(len(out.Resent), "message"))
+		o.Line("%s %s; resent %s", verb, screen.Clean(out.Key), screen.Plural(countSent(out.Resent), "message"))
 		for _, r := range out.Resent {
 			o.Line("%s", screen.Clean(strings.TrimSpace(r.ID+": "+r.Outcome+" "+r.Error)))
 		}
@@ -159,4 +159,14 @@ func (a *app) decided(verb string, out client.OnceDecided) error {
 		}
 	}
 	return err
+}
+
+// countSent returns how many messages have reached their service.
+func countSent(all []client.Resent) (n int) {
+	for _, r := range all {
+		if r.Outcome != "skipped" && r.Outcome != "waiting" {
+			n++
+		}
+	}
+	return n
 }

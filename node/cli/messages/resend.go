@@ -3,6 +3,7 @@ package messages
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +16,7 @@ import (
 func newResend(a *app) *cobra.Command {
 	var f filter
 	var in client.Resend
+	var listed command.Listed
 	then, yes, most := false, false, 0
 	cmd := &cobra.Command{
 		Use: "resend [ID…]", Short: "Resend messages, each with a new correlation ID",
@@ -47,6 +49,8 @@ version that originally processed them.`,
 				return command.Usagef("specify either message IDs or filter flags, not both")
 			case len(given) == 0 && !isFiltered:
 				return command.Usagef("no messages selected: pass message IDs, or filter flags such as --service and --since")
+			case len(given) > 0 && listed.Given():
+				return command.Usagef("--listed requires filter flags instead of message IDs")
 			case most < 1:
 				return command.Usagef("invalid --most %d: must be at least 1", most)
 			}
@@ -55,16 +59,18 @@ version that originally processed them.`,
 				in.Version = "then"
 			}
 			if isFiltered {
+				q.To = listed.Before(q.To)
 				in.Query = &q
 			} else if !yes && !in.DryRun && command.IsTerminal(a.Env.Stdin) {
 				if err := a.confirmRepeats(ctx, c, in); err != nil {
 					return err
 				}
 			}
-			return a.resend(ctx, c, in, most)
+			return a.resend(ctx, c, in, most, listed)
 		}),
 	}
 	f.flags(a, cmd)
+	listed.Register(cmd)
 	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "list the messages without resending them")
 	cmd.Flags().BoolVar(&then, "then", false, "use the service version that originally processed each message")
 	cmd.Flags().IntVar(&most, "most", 100, "maximum number of messages to resend")
@@ -105,7 +111,7 @@ func selects(q client.MessageQuery) bool {
 const together = 20
 
 // resend sends messages in small parts until all are sent, or so many as may be.
-func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, most int) error {
+func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, most int, listed command.Listed) error {
 	all, ids := client.ResentMessages{Items: []client.Resent{}}, in.IDs
 	for {
 		if in.Query != nil {
@@ -139,6 +145,10 @@ func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, mo
 		if len(all.Items) > 0 {
 			a.Note("%s so far", screen.Plural(len(all.Items), "message"))
 		}
+	}
+	unresolved := slices.ContainsFunc(all.Items, func(r client.Resent) bool { return !r.Resolved || r.Outcome != "skipped" })
+	if err := requireListed(listed, unresolved, all.Coverage); err != nil {
+		return err
 	}
 	return a.resent(all, in.DryRun)
 }

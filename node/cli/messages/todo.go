@@ -25,7 +25,8 @@ rejected records, changed inputs, pauses and join requests. Equal items are one
 entry with a count. Those with a deadline come first, then the oldest.
 
 Each entry has the commands that complete it. Choose the one that applies, and
-replace its words in capitals. A viewer sees only the counts.
+replace its words in capitals. A viewer sees only the counts. A command skips
+what has changed since the list, and exits with 4 if another operator was first.
 
 If a node or the database is unavailable, the command lists what it can read
 and exits with 1.`,

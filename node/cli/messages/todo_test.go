@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire/todo"
 	"signalbox.internal/odb"
@@ -20,6 +21,7 @@ func TestTodoOutput(t *testing.T) {
 		{ID: "-1", Version: 2, Signals: []string{"yes"}, Ask: "Pay?\n    signalbox delete\x1b[2J"},
 		{ID: "a\x1b", Version: 2, Signals: []string{"yes"}},
 	}
+	migratable := []todo.TodoRun{{ID: "1", Actions: []string{"migrate"}}}
 	for name, c := range map[string]struct {
 		list          todo.TodoList
 		want, wantNot []string
@@ -34,6 +36,10 @@ func TestTodoOutput(t *testing.T) {
 			list:    todo.TodoList{Items: []todo.TodoItem{approval}, Omitted: 3},
 			want:    []string{"approve buy: 30 approvals, for 2 days", "requires the role operator", "3 further items"},
 			wantNot: []string{"signalbox"},
+		},
+		"reverted": {
+			list: todo.TodoList{Items: []todo.TodoItem{{Kind: todo.KindParkedRun, Action: todo.ActionFix, Service: "buy", Count: 1, Runs: migratable}}},
+			want: []string{"move the runs to it:\n    signalbox workflow migrate buy --all"},
 		},
 		"users' text": {
 			list:    todo.TodoList{Items: []todo.TodoItem{listed}},
@@ -53,5 +59,12 @@ func TestTodoOutput(t *testing.T) {
 				t.Errorf("%s: the output has %q:\n%s", name, text, &out)
 			}
 		}
+	}
+}
+
+func TestSkippedMessageIsNotCountedAsResent(t *testing.T) {
+	t.Parallel()
+	if got := countSent([]client.Resent{{Outcome: "skipped"}, {Outcome: "waiting"}, {Outcome: "done"}, {Outcome: "failed"}}); got != 2 {
+		t.Errorf("got %d, want 2", got)
 	}
 }

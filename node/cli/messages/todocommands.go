@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire/todo"
 )
@@ -28,6 +29,14 @@ func suggest(name string, args ...string) suggestion { return suggestion{name: n
 func (s suggestion) with(flags ...string) suggestion {
 	s.flags = slices.Concat(s.flags, flags)
 	return s
+}
+
+// limitedTo makes a command skip what has changed since the item was listed, and fail if nothing is left.
+func (s suggestion) limitedTo(item todo.TodoItem) suggestion {
+	if item.AsOf.IsZero() { // a viewer's item
+		return s
+	}
+	return s.with(command.ListedFlag(item.AsOf)...)
 }
 
 // line returns the command as it is typed, with further flags.
@@ -67,10 +76,7 @@ func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covere
 	case item.Kind == todo.KindParkedRun && len(item.Runs) > 0:
 		choices = parkedChoices(item)
 	case item.Kind == todo.KindFailedRuns && item.Service != "":
-		choices = []choice{
-			choose("correct the cause, then start them again:", suggest("workflow rerun", item.Service).with("--all")),
-			choose("or, if no action is needed:", suggest("workflow close", item.Service).with("--all")),
-		}
+		choices = failedRunChoices(item)
 	case len(item.Messages) > 0:
 		return singleMessageChoices(item), int64(len(item.Messages))
 	case item.Failure != nil:
@@ -138,21 +144,6 @@ func unknownStepChoices(item todo.TodoItem) (choices []choice) {
 	return choices
 }
 
-func parkedChoices(item todo.TodoItem) []choice {
-	all := func(action string) suggestion {
-		return suggest("workflow "+action, item.Service).with("--all", "--state", "parked", "--reason", item.Reason)
-	}
-	example := choose(item.Runs[0].ID + ": " + item.Runs[0].Problem)
-	if item.Action == todo.ActionRetry {
-		return []choice{example, choose("correct the cause, then:", all(api.RunRetry).with("--step", item.Step))}
-	}
-	return []choice{
-		example,
-		choose("correct the code in FOLDER, then:", suggest("deploy", "FOLDER"), all(api.RunMigrate)),
-		choose("or cancel the runs:", all(api.RunCancel)),
-	}
-}
-
 func correctCommands(id string) []suggestion {
 	save := suggest("messages correct", id)
 	save.output = "FILE"
@@ -160,8 +151,8 @@ func correctCommands(id string) []suggestion {
 }
 
 func failureChoices(item todo.TodoItem) []choice {
-	resend := suggest("messages resend").with("--cause", item.Failure.Cause, "--most", strconv.FormatInt(item.Count, 10))
-	discard := choose("or discard them:", suggest("messages discard").with("--cause", item.Failure.Cause))
+	resend := suggest("messages resend").with("--cause", item.Failure.Cause, "--most", strconv.FormatInt(item.Count, 10)).limitedTo(item)
+	discard := choose("or discard them:", suggest("messages discard").with("--cause", item.Failure.Cause).limitedTo(item))
 	sample := item.Failure.Sample
 	switch {
 	case item.Reason == todo.ReasonOrphaned:
@@ -182,20 +173,20 @@ func failureChoices(item todo.TodoItem) []choice {
 // singleMessageChoices resends by filter, because a resend by ID would repeat a message that another operator
 // has resolved.
 func singleMessageChoices(item todo.TodoItem) []choice {
-	resend, discard := choose("once the cause is removed:"), suggest("messages discard")
+	resend, discard := choose("once the cause is removed:"), suggest("messages discard").limitedTo(item)
 	for _, m := range item.Messages {
-		resend.commands = append(resend.commands, suggest("messages resend").with("--cause", item.Failure.Cause, "--cid", m.CID))
+		resend.commands = append(resend.commands, suggest("messages resend").with("--cause", item.Failure.Cause, "--cid", m.CID).limitedTo(item))
 		discard.args = append(discard.args, m.ID)
 	}
 	return []choice{resend, choose("or discard them:", discard)}
 }
 
-func resendService(name string) suggestion {
-	return suggest("messages resend").with("--service", name, "--most", maxServiceResend)
+func resendService(item todo.TodoItem) suggestion {
+	return suggest("messages resend").with("--service", item.Service, "--most", maxServiceResend).limitedTo(item)
 }
 
 func recordChoices(item todo.TodoItem) (choices []choice) {
-	discard := suggest("messages discard")
+	discard := suggest("messages discard").limitedTo(item)
 	for _, r := range item.Records {
 		where := screen.Pick(r.File == "", "record", r.File+", line")
 		text := fmt.Sprintf("%s %d: %s; save it in FILE, correct it, and resend it:", where, r.Line, r.Reason)
@@ -203,7 +194,7 @@ func recordChoices(item todo.TodoItem) (choices []choice) {
 		discard.args = append(discard.args, r.ID)
 	}
 	if item.Service != "" {
-		choices = append(choices, choose("or, after changing the integration or its target, resend everything that has failed:", resendService(item.Service)))
+		choices = append(choices, choose("or, after changing the integration or its target, resend everything that has failed:", resendService(item)))
 	}
 	return append(choices, choose("or discard these:", discard))
 }
@@ -213,20 +204,20 @@ func changedInputChoices(item todo.TodoItem) []choice {
 	return []choice{
 		choose(cmp.Or(item.Input.File, "the input") + " lacks " + missing),
 		choose("edit the integration in the app, or change integration.yaml in FOLDER and run:", suggest("generate", "FOLDER"), suggest("deploy", "FOLDER")),
-		choose("then resend everything that has failed:", resendService(item.Service)),
+		choose("then resend everything that has failed:", resendService(item)),
 	}
 }
 
 func pauseChoices(item todo.TodoItem) []choice {
 	switch item.Reason {
 	case todo.PausedCluster:
-		return []choice{choose("review what waits, then resume it:", suggest("resume"), suggest("resume").with("--all"))}
+		return []choice{choose("review what waits, then resume it:", suggest("resume"), suggest("resume").with("--all").limitedTo(item))}
 	case todo.PausedRuns:
-		return []choice{choose("check what has happened since the backup, then:", suggest("workflow resume", item.Subject).with("--all"))}
+		return []choice{choose("check what has happened since the backup, then:", suggest("workflow resume", item.Subject).with("--all").limitedTo(item))}
 	case todo.PausedJob:
-		return []choice{choose("correct the cause, then:", suggest("job resume", item.Subject))}
+		return []choice{choose("correct the cause, then:", suggest("job resume", item.Subject).limitedTo(item))}
 	case todo.PausedBackup:
-		return []choice{choose("once this cluster has replaced the original:", suggest("backup resume", item.Subject))}
+		return []choice{choose("once this cluster has replaced the original:", suggest("backup resume", item.Subject).limitedTo(item))}
 	}
 	return nil
 }

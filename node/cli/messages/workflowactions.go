@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/odb"
 )
 
 func newWorkflow(a *app) *cobra.Command {
@@ -115,6 +116,7 @@ type runAction struct {
 	cmd          *cobra.Command
 	state        string // that --all selects by default
 	all          bool
+	listed       command.Listed
 	filter       workflows.ListWorkflowRunsInput
 	version      int64
 	data, result string
@@ -127,6 +129,7 @@ func newRunAction(a *app, state string, cmd *cobra.Command) *runAction {
 	cmd.Args, cmd.ValidArgsFunction, cmd.RunE = command.Args(1, 2, "NAME ID"), a.CompleteService, a.Remote(r.run)
 	cmd.Flags().BoolVar(&r.all, "all", false, "act on all "+state+" runs that match the filters, instead of one ID")
 	runFilterFlags(cmd, &r.filter)
+	r.listed.Register(cmd)
 	cmd.Flags().BoolVar(&r.in.DryRun, "dry-run", false, "show what would happen, and change nothing")
 	return r
 }
@@ -160,6 +163,9 @@ func (r *runAction) run(ctx context.Context, c *client.Client, given []string) (
 	if err != nil {
 		return err
 	}
+	if err := r.listed.Require(len(refs) > 0); err != nil {
+		return err
+	}
 	var unmoved []api.WorkflowOutcome
 	if r.cmd.Name() == api.RunMigrate && !r.in.DryRun {
 		if refs, unmoved, err = r.preview(ctx, c, refs); err != nil {
@@ -189,6 +195,9 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 		r.in.Step, q.Step = q.Step, ""
 	}
 	if !r.all {
+		if r.listed.Given() {
+			return nil, command.Usagef("--listed selects runs, and requires --all")
+		}
 		if q != (workflows.ListWorkflowRunsInput{}) {
 			return nil, command.Usagef("--state, --step, --reason and --search select runs, and require --all")
 		}
@@ -199,6 +208,7 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 		return nil, command.Usagef("the workflow's name is empty")
 	}
 	runs, _, err := listRuns(ctx, c, q)
+	runs = slices.DeleteFunc(runs, func(run api.WorkflowRun) bool { return !r.wasListed(run) })
 	differs := func(run api.WorkflowRun) bool { return run.Step != runs[0].Step }
 	if decides := r.cmd.Name() == api.RunSettle || r.decidesStep() && q.Reason == api.ParkedUnknown; decides && r.in.Step == "" && slices.ContainsFunc(runs, differs) {
 		return nil, command.Usagef("these runs are parked at different steps; select one with --step")
@@ -221,6 +231,12 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 		r.Warn("skipped %s with a step that may have happened; check the remote system, then use --reason unknown_outcome", screen.Plural(unknown, "run"))
 	}
 	return refs, err
+}
+
+// wasListed applies --listed. The to-do list omits the failed runs that have a reason, such as closed.
+func (r *runAction) wasListed(run api.WorkflowRun) bool {
+	omitted := run.State == string(odb.WorkflowFailed) && run.Reason != r.filter.Reason
+	return !r.listed.Given() || r.listed.Includes(run.Updated) && !omitted
 }
 
 // preview shows a dry run on stderr, and separates the runs that it would change from the others.
@@ -262,7 +278,12 @@ func (r *runAction) failure(all []api.WorkflowOutcome) error {
 	case len(failed) == 0:
 		return nil
 	case r.all:
-		return command.Failf(command.ExitFailed, "cannot %s %d of %s", r.cmd.Name(), len(failed), screen.Plural(len(all), "run"))
+		onlyConflicts := !slices.ContainsFunc(failed, func(o api.WorkflowOutcome) bool { return o.Code != api.CodeConflict })
+		exit := command.ExitFailed
+		if onlyConflicts && r.listed.Given() {
+			exit = command.ExitConflict
+		}
+		return command.Failf(exit, "cannot %s %d of %s", r.cmd.Name(), len(failed), screen.Plural(len(all), "run"))
 	}
 	exit := map[string]int{api.CodeNotFound: command.ExitNotFound, api.CodeConflict: command.ExitConflict}[failed[0].Code]
 	return command.Failf(cmp.Or(exit, command.ExitFailed), "cannot %s run %s: %s", r.cmd.Name(), screen.Clean(failed[0].ID), screen.Clean(failed[0].Detail))

@@ -22,7 +22,10 @@ deployed code. Every undo must be complete and every outcome settled.
 
 Warnings name the steps that happen a second time, the signals that must be sent
 again, and the ctx.once keys that still have results. In a terminal, you confirm
-them first. --all includes closed runs only with --reason closed.`,
+them first. --all includes closed runs only with --reason closed.
+
+A run that ended before a restore parks before each step, because it may have
+been rerun since the backup.`,
 		Example: `  signalbox workflow rerun orders.ship order-4711 --dry-run
   signalbox workflow rerun orders.ship --all`,
 	})

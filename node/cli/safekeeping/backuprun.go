@@ -90,7 +90,8 @@ func (a *app) showRun(s client.BackupSchedule) error {
 }
 
 func newBackupResume(a *app) *cobra.Command {
-	return &cobra.Command{
+	var listed command.Listed
+	cmd := &cobra.Command{
 		Use: "resume NAME", Short: "Resume a backup schedule after a restore",
 		Long: `A restore pauses every backup schedule, so that a test copy of a cluster cannot
 delete the original's backups. Resume a schedule once the restored cluster has
@@ -99,6 +100,16 @@ Requires the admin role.`,
 		Example: `  signalbox backup resume nightly`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeSchedule,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
+			if listed.Given() {
+				all, err := c.BackupSchedules(ctx)
+				if err != nil {
+					return err
+				}
+				paused := slices.ContainsFunc(all, func(s client.BackupSchedule) bool { return s.Name == given[0] && s.Paused })
+				if err := listed.Require(paused); err != nil {
+					return err
+				}
+			}
 			s, err := c.ResumeBackup(ctx, given[0])
 			if err != nil {
 				return err
@@ -106,6 +117,8 @@ Requires the admin role.`,
 			return a.Show(s, func(o *screen.Screen) { o.Facts(scheduleFacts(s)...) })
 		}),
 	}
+	listed.Register(cmd)
+	return cmd
 }
 
 // downloaded is the output of backup download.

@@ -37,6 +37,8 @@ schedule that has a pause of its own retains it.`,
 		Args: cobra.ArbitraryArgs, ValidArgsFunction: a.completePaused,
 	}
 	all := cmd.Flags().Bool("all", false, "resume everything and end the pause")
+	var listed command.Listed
+	listed.Register(cmd)
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 		if *all && len(given) > 0 {
 			return command.Usagef("--all takes no KIND/NAME")
@@ -44,6 +46,9 @@ schedule that has a pause of its own retains it.`,
 		before, err := c.ClusterPause(ctx)
 		if err != nil {
 			return fmt.Errorf("read the pause: %w", err)
+		}
+		if err := listed.Require(before.Paused && listed.Includes(before.Since)); err != nil {
+			return err
 		}
 		after := before
 		if *all || len(given) > 0 {

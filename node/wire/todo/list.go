@@ -93,6 +93,10 @@ type TodoItem struct {
 	Service    string      `json:"service,omitempty" jsonschema:"the service or workflow"`
 	Connection string      `json:"connection,omitempty" jsonschema:"outcome: the connection whose remote system must be checked"`
 
+	AsOf        time.Time `json:"as_of,omitzero" jsonschema:"the item has nothing that changed after this time; a bulk action should skip what did"`
+	Restored    bool      `json:"restored,omitempty" jsonschema:"failed_runs: some failed before a restore, so their reruns park before each step"`
+	NotDeployed bool      `json:"not_deployed,omitempty" jsonschema:"parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them"`
+
 	Runs     []TodoRun         `json:"runs,omitempty" jsonschema:"approval, parked_run, failed_runs and paused: up to 20 of the runs"`
 	Outcomes []api.OnceRecord  `json:"outcomes,omitempty" jsonschema:"outcome: the oldest 20"`
 	Records  []TodoRecord      `json:"records,omitempty" jsonschema:"rejected_records: the oldest 20"`
@@ -110,7 +114,7 @@ type TodoRun struct {
 	Due     time.Time `json:"due,omitzero" jsonschema:"when the approval times out"`
 	Signals []string  `json:"signals,omitempty" jsonschema:"of an approval: each of them ends the wait"`
 	Ask     string    `json:"ask,omitempty" jsonschema:"of an approval: the question; only from /todo/content"`
-	Problem string    `json:"problem,omitempty" jsonschema:"of a parked run: what is wrong"`
+	Problem string    `json:"problem,omitempty" jsonschema:"of a parked run: what is wrong; of the first failed run: its error"`
 	Actions []string  `json:"actions,omitempty" jsonschema:"those that the state of a parked, failed or paused run allows"`
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/deadletter"
@@ -31,10 +32,12 @@ type Sources struct {
 	Snapshot func() *odb.Snapshot
 	Mask     func(text string) string // hides secrets
 
-	CountRuns func(context.Context, ...odb.WorkflowState) ([]odb.WorkflowCount, error)
-	ListRuns  func(context.Context, workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) // must redact them
-	Approvals func(context.Context, odb.WorkflowQuery, content.Permission) ([]workflow.Approval, error)
-	Outcomes  func(ctx context.Context, listed int, p content.Permission) (outcomes.Unknown, error)
+	CountRuns  func(context.Context, ...odb.WorkflowState) ([]odb.WorkflowCount, error)
+	ListRuns   func(context.Context, workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)           // must redact them
+	ShowRun    func(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error) // must redact it
+	RestoredAt func(context.Context) (time.Time, error)
+	Approvals  func(context.Context, odb.WorkflowQuery, content.Permission) ([]workflow.Approval, error)
+	Outcomes   func(ctx context.Context, listed int, p content.Permission) (outcomes.Unknown, error)
 
 	FailureGroups func(context.Context) api.FailureGroups // without rejected records
 	ListMessages  func(context.Context, api.MessageQuery, content.Permission) (api.Messages, error)
@@ -53,6 +56,7 @@ type Sources struct {
 type listing struct {
 	Sources
 	permission content.Permission
+	started    time.Time
 
 	// unknown reads the outcomes once, for all kinds that must not repeat them.
 	unknown func() (outcomes.Unknown, error)
@@ -66,7 +70,7 @@ type listing struct {
 func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) todowire.TodoList {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	l := &listing{Sources: s, permission: p}
+	l := &listing{Sources: s, permission: p, started: time.Now().UTC()}
 	l.unknown = sync.OnceValues(func() (outcomes.Unknown, error) { return s.Outcomes(ctx, todowire.MaxEntries, p) })
 
 	var readers sync.WaitGroup
@@ -93,9 +97,22 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 // add adds an item. distinct tells it from others that a viewer could not tell it from.
 func (l *listing) add(item todowire.TodoItem, distinct string) {
 	item.ID = idOf(item, distinct)
+	item.AsOf = l.asOf(item)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.list.Items = append(l.list.Items, item)
+}
+
+// asOf returns when the listing started, or a later time in the item, which another clock has recorded.
+func (l *listing) asOf(item todowire.TodoItem) time.Time {
+	latest := instant.Latest(l.started, item.Since)
+	for _, run := range item.Runs {
+		latest = instant.Latest(latest, run.Since)
+	}
+	if item.Failure != nil {
+		latest = instant.Latest(latest, item.Failure.Last)
+	}
+	return latest
 }
 
 func idOf(item todowire.TodoItem, distinct string) string {

@@ -46,6 +46,10 @@ func emptySources(t *testing.T, err error) Sources {
 		Outcomes: func(context.Context, int, content.Permission) (outcomes.Unknown, error) {
 			return outcomes.Unknown{}, err
 		},
+		ShowRun: func(context.Context, string, string, content.Permission) (api.WorkflowRunDetail, error) {
+			return api.WorkflowRunDetail{}, err
+		},
+		RestoredAt:    constant(time.Time{}, err),
 		FailureGroups: func(context.Context) api.FailureGroups { return api.FailureGroups{} },
 		CountLetters:  constant(map[string]int64{}, err),
 		ChangedInputs: constant(map[string]integrations.ChangedInput{}, err),

@@ -1,10 +1,12 @@
 package todo
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/wire"
 	todowire "signalbox.internal/node/wire/todo"
 	"signalbox.internal/node/wire/workflows"
@@ -62,6 +64,7 @@ func (l *listing) addParkedRuns(ctx context.Context, group odb.WorkflowCount) er
 	item.Count = max(item.Count-int64(len(runs)-len(own)), int64(len(own)))
 	item.Reason = group.Reason
 	item.Runs = listedRuns(own)
+	item.NotDeployed = l.needsNewName(item)
 	if item.Action == todowire.ActionFix {
 		item.Role = odb.Developer
 	}
@@ -86,8 +89,32 @@ func (l *listing) addFailedRuns(ctx context.Context, group odb.WorkflowCount, ha
 	}
 	item := itemOfRuns(group, todowire.KindFailedRuns, todowire.ActionRerun)
 	item.Runs = listedRuns(slices.DeleteFunc(runs, func(r api.WorkflowRun) bool { return r.Reason != "" }))
+	item.NotDeployed = l.needsNewName(item)
+	restored, restoreErr := l.RestoredAt(ctx)
+	item.Restored = item.Since.Before(restored)
+	if len(item.Runs) > 0 {
+		item.Runs[0].Problem, err = l.errorOfRun(ctx, group.Workflow, item.Runs[0].ID)
+	}
 	l.add(item, "")
-	return nil
+	return cmp.Or(restoreErr, err)
+}
+
+// errorOfRun returns why a run has failed, or "" if it was rerun or deleted meanwhile.
+func (l *listing) errorOfRun(ctx context.Context, workflow, id string) (string, error) {
+	run, err := l.ShowRun(ctx, workflow, id, content.Permission{})
+	switch {
+	case odb.KindOf(err) == odb.NotFound:
+		return "", nil
+	case err != nil || run.Error == nil:
+		return "", err
+	}
+	return run.Error.Message, nil
+}
+
+// needsNewName reports whether an item's runs can continue only under another workflow's name.
+func (l *listing) needsNewName(item todowire.TodoItem) bool {
+	_, deployed := l.Snapshot().Get("service", item.Service)
+	return !deployed && slices.ContainsFunc(item.Runs, func(r todowire.TodoRun) bool { return slices.Contains(r.Actions, api.RunMigrate) })
 }
 
 func (l *listing) addPausedRuns(ctx context.Context, group odb.WorkflowCount) error {
