@@ -6345,6 +6345,12 @@ export interface TodoItem {
   service?: string;
   /** outcome: the connection whose remote system must be checked */
   connection?: string;
+  /** the item has nothing that changed after this time; a bulk action should skip what did */
+  as_of?: string;
+  /** failed_runs: some failed before a restore, so their reruns park before each step */
+  restored?: boolean;
+  /** parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them */
+  not_deployed?: boolean;
   /** approval, parked_run, failed_runs and paused: up to 20 of the runs */
   runs?: TodoRun[];
   /** outcome: the oldest 20 */
@@ -6373,7 +6379,7 @@ export interface TodoRun {
   signals?: string[];
   /** of an approval: the question; only from /todo/content */
   ask?: string;
-  /** of a parked run: what is wrong */
+  /** of a parked run: what is wrong; of the first failed run: its error */
   problem?: string;
   /** those that the state of a parked, failed or paused run allows */
   actions?: string[];
@@ -6472,7 +6478,7 @@ export interface OdbProblem {
   reason: string;
 }
 
-/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same object with which a merge treats it as one value. Three tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. */
+/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same object with which a merge treats it as one value. Some tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. `rank` sorts a field from 1 to 9, where required fields have 2 and others 5; `beside` names the field whose row it shares; `types` limits what is offered for a `ref` (see suitableTypes). */
 export interface Field {
   name: string;
   title: string;
