@@ -639,7 +639,7 @@
       meaning: A TCP or device channel [stopped](../guides/hl7.md#senders-that-expect-no-reply) before it could process a message that the sender will not repeat. Resend it.
     - code: record_rejected
       status: [422]
-      meaning: An integration [rejected this record](../operations/records.md#rejected-records) and processed the others. Correct, resend or discard it.
+      meaning: An integration [rejected this record](records.md#rejected-records) and processed the others. Correct, resend or discard it.
     - code: too_many_rejected
       status: [422]
       meaning: An integration stopped after more than 10,000 rejected records. Correct the cause, then resend the message and its rejected records.
