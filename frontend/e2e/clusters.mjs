@@ -92,7 +92,7 @@ export default async function clusters(kit) {
     await app(`clusters/${other}`, { method: 'PUT', body: saved(mine, ['https://127.0.0.1:9', theirs.urls[0], ...mine.urls]) })
     await go(page, `#/c/${other}/settings`)
     await page.getByText('in use').waitFor()
-    await page.getByText('connection refused').first().waitFor()
+    await page.getByText('No node is running at this address').first().waitFor()
     await button('Check all addresses').click()
     await page.getByText('presents a different CA').waitFor()
     await page.getByText('reachable, presents the expected CA').waitFor()

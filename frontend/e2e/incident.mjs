@@ -63,6 +63,19 @@ async function configure({ page, step, look, at, api, heading, button, field, ro
     await look('notifiers')
     inbox.mails.length = 0
   })
+  await step('a notifier that cannot deliver says why, and a button allows its address', async () => {
+    await define(api, 'notifier', 'chat', { type: 'webhook', url: partner.url })
+    const chat = row(/chat/)
+    await chat.getByRole('button', { name: 'Send test' }).click()
+    await chat.getByText('The address is in a private network').waitFor()
+    await look('notifier-blocked')
+    await button('Allow this address').click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Allow', exact: true }).click()
+    await page.getByText('chat may now connect to 127.0.0.1.').waitFor()
+    assert.equal((await api('notifiers/chat/test', { method: 'POST', body: {} })).body.ok, true)
+    const path = 'definitions/notifier/chat'
+    await api(path, { method: 'DELETE', headers: { 'If-Match': `"${(await api(path)).body.version}"` } })
+  })
   await step('a built-in rule is customized', async () => {
     await deployCaller(api)
     await at('/alert-rules')

@@ -6,7 +6,6 @@ import { expect, it } from 'vitest'
 const exceptions: Readonly<Record<string, string>> = {
   'screens/accounts/DeletedAccounts.tsx': 'the name under which a node acts',
   'screens/definitions/document.ts': 'the position in an error of the YAML library',
-  'screens/logs/entry.ts': 'the fixed name of the log event that carries a service\'s own text',
   'shared/activity/example.ts': 'an example in the description of a schema',
   'shared/changes/documents.ts': 'the file, document and line at the start of a validation error',
   'shared/form/helpParts.ts': 'the format of help tags',

@@ -7,6 +7,7 @@ import { useFixed } from '../api/queries'
 import { sees } from '../api/role'
 import type { Cluster } from '../api/types'
 import { go, href, type Route } from '../shared/router/router'
+import { Explained, Original } from '../shared/ui/Cause'
 import { dismiss, useNotices } from '../shared/ui/notice'
 import { Ago, For } from '../shared/ui/time'
 import { t } from '../text'
@@ -73,14 +74,14 @@ export function Shell({ clusters, cluster, route, children }: Props) {
 function Connection({ cluster }: { cluster: Cluster }) {
   if (cluster.stopped) return <div className="strip" role="status">{t('local.stopped')} <a href={href([])}>{t('local.stopped.start')}</a></div>
   if (cluster.foreign_authority) return <div className="strip" data-state="down" role="alert"><strong>{t('foreign.title')}.</strong> {t('foreign.strip')} <a href={href(['c', cluster.id, 'settings'])}>{t('settings.title')}</a></div>
-  if (cluster.sign_in_ended) return <div className="strip" role="status">{t('shell.signInEnded', { why: cluster.sign_in_ended })} · <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a></div>
+  if (cluster.sign_in_ended) return <div className="strip" role="status">{t('shell.signInEnded')} <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a><Original text={cluster.sign_in_ended} /></div>
   if (cluster.expires_soon) return <div className="strip" role="status">{t('shell.expiresSoon')} <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a></div>
   if (cluster.state === 'up') return <span hidden />
   return (
     <div className="strip" data-state={cluster.state} role="status">
       <strong>{cluster.state === 'down' ? t('shell.down') : t('shell.unknown')}</strong>{' '}
       <For at={cluster.since} />, {t('shell.seen')} <Ago at={cluster.seen} />. {t('shell.lastKnown')} <ClusterAgain cluster={cluster} />
-      {cluster.why && <div className="quiet small">{cluster.why}</div>}
+      {cluster.why && <div className="quiet small"><Explained cause={cluster.cause} text={cluster.why} /></div>}
     </div>
   )
 }

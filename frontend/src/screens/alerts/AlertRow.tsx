@@ -4,7 +4,8 @@ import { may } from '../../api/role'
 import type { Alert, AlertNotification, Cluster } from '../../api/types'
 import { actionOf } from '../../shared/health/action'
 import { Affected } from '../../shared/health/Affected'
-import { causeOf, titleOf } from '../../shared/health/describe'
+import { titleOf } from '../../shared/health/describe'
+import { FindingCause } from '../../shared/health/FindingCause'
 import { href } from '../../shared/router/router'
 import { notifyFailure } from '../../shared/ui/notice'
 import { severityTone, StatusBadge } from '../../shared/ui/Status'
@@ -17,14 +18,13 @@ import { subjectOf } from './subject'
 export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: Alert; onMute: () => void }) {
   const change = useAlertChange(cluster.id)
   const subject = subjectOf(alert)
-  const cause = causeOf(subject)
   const acknowledge = () => change.mutate(() => api.acknowledgeAlert(cluster.id, { id: alert.id }), { onError: notifyFailure })
   return (
     <li className="alert-row">
       <StatusBadge tone={severityTone(alert.severity)} iconOnly />
       <div className="grow">
         <a className="findings-title" href={actionOf(cluster, subject).to}>{titleOf(subject)}</a>
-        {cause && <div className="small quiet cut" title={cause}>{cause}</div>}
+        <FindingCause cluster={cluster} of={subject} />
         <Affected cluster={cluster} of={alert.affected} />
         {alert.unchecked && <div className="small alert-error">{t('alerts.unchecked', { reason: alert.unchecked })}</div>}
         <div className="row wrap small quiet">
@@ -32,7 +32,7 @@ export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: 
           <a href={href(['c', cluster.id, 'timeline'], { incident: alert.id })}>{t('alerts.incident')} <span className="mono">{alert.id}</span></a>
           {alert.acknowledged_by && <span className="badge" data-tone="accent">{t('alerts.acknowledgedBy', { by: alert.acknowledged_by })}</span>}
           {alert.muted_until && <span className="badge">{t('alerts.mutedUntil', { until: time(alert.muted_until) })}</span>}
-          {alert.notifications?.map((one) => <Delivery key={one.notifier} of={one} />)}
+          {alert.notifications?.map((one) => <Delivery key={one.notifier} cluster={cluster} of={one} />)}
         </div>
       </div>
       {may(cluster, 'operator') && !alert.acknowledged_by && <Button variant="default" loading={change.isPending} onClick={acknowledge}>{t('alerts.acknowledge')}</Button>}
@@ -41,7 +41,7 @@ export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: 
   )
 }
 
-function Delivery({ of: { notifier: name, sent_at: sentAt, error } }: { of: AlertNotification }) {
+function Delivery({ cluster, of: { notifier: name, sent_at: sentAt, error } }: { cluster: Cluster; of: AlertNotification }) {
   if (sentAt) return <span className="badge" data-tone="ok" title={time(sentAt)}>{t('alerts.sent', { name })}</span>
-  return error ? <span className="bad-text alert-error">{t('alerts.notSent', { name, error })}</span> : <span className="badge">{t('alerts.sending', { name })}</span>
+  return error ? <a className="bad-text" href={href(['c', cluster.id, 'notifiers'])} title={error}>{t('alerts.notSent', { name })}</a> : <span className="badge">{t('alerts.sending', { name })}</span>
 }

@@ -4,6 +4,7 @@ import { useState } from 'react'
 import { may } from '../../api/role'
 import type { BackupSchedule, Cluster } from '../../api/types'
 import { ResumeSchedule } from '../../shared/backups/ResumeSchedule'
+import { useFindingsOf } from '../../shared/health/useHealth'
 import { href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { newKindText } from '../../shared/ui/kinds'
@@ -37,6 +38,7 @@ function Schedule({ cluster, schedule }: Props) {
   const { name, paused, running } = schedule
   const run = useRunSchedule(cluster, name)
   const writable = may(cluster, 'admin')
+  const isLocal = useFindingsOf(cluster, 'backup').get(name)?.some((one) => one.condition === 'backup_local')
   return (
     <section aria-label={name} style={{ marginBottom: 'var(--sb-4)' }}>
       <div className="row wrap" style={{ marginBottom: 'var(--sb-2)' }}>
@@ -50,6 +52,7 @@ function Schedule({ cluster, schedule }: Props) {
       </div>
       {run.isError && <Failed error={run.error} />}
       <Problems schedule={schedule} />
+      {isLocal && <div className="box warn"><strong>{t('health.title.backup_local', { name })}.</strong> {t('health.advice.backup_local')}</div>}
       <Facts cluster={cluster} schedule={schedule} />
       <StoredFiles cluster={cluster} schedule={schedule} />
     </section>

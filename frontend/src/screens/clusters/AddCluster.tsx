@@ -7,6 +7,7 @@ import { call, problemOf } from '../../api/http'
 import type { Cluster, Parsed, SaveCluster, Shown } from '../../api/types'
 import { isSetupLink } from '../../shared/router/link'
 import { go, href } from '../../shared/router/router'
+import { Explained } from '../../shared/ui/Cause'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Loading } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -120,7 +121,7 @@ function Certainty({ shown, fingerprint, announced }: { shown: Shown | undefined
   return (
     <div className={'box ' + (good ? '' : 'warn')}>
       <strong>{title}</strong>
-      {shown?.why && <p>{shown.why}</p>}
+      {shown?.why && <div className="remedy"><Explained cause={shown.cause} text={shown.why} /></div>}
       <dl className="facts" style={{ margin: 'var(--sb-2) 0 0' }}>
         {fingerprint && <><dt>{t('add.fingerprint')}</dt><dd className="mono">{fingerprint}</dd></>}
         {shown?.fingerprint && shown.fingerprint !== fingerprint && <><dt>{t('add.shown')}</dt><dd className="mono">{shown.fingerprint}</dd></>}

@@ -4,6 +4,7 @@ import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { lookAt } from '../../api/clusters'
 import type { Cluster, Shown } from '../../api/types'
+import { causeText, Explained } from '../../shared/ui/Cause'
 import { Failed } from '../../shared/ui/states'
 import { StateBadge, StatusBadge } from '../../shared/ui/Status'
 import { Ago } from '../../shared/ui/time'
@@ -25,7 +26,7 @@ export function Addresses({ cluster }: { cluster: Cluster }) {
               {one.in_use && <span className="tag">{t('address.inUse')}</span>}
               <span className="quiet small">{one.at ? <>{t('address.tried')} <Ago at={one.at} /></> : t('address.untried')}</span>
             </div>
-            {one.why && <div className="small">{one.why}</div>}
+            {one.why && <div className="small"><Explained cause={one.cause} text={one.why} /></div>}
             {one.authority && <div className="small">{t('foreign.now')}: <code>{one.authority}</code></div>}
             {looked.has(one.url) && <Looked one={looked.get(one.url)} />}
           </li>
@@ -38,5 +39,5 @@ export function Addresses({ cluster }: { cluster: Cluster }) {
 function Looked({ one }: { one: Shown | undefined }) {
   if (!one) return null
   const text = one.matches ? t('address.looked.good') : one.reachable ? t('address.looked.bad') : t('address.looked.none')
-  return <div className="small" role="status"><StatusBadge tone={one.matches ? 'ok' : 'critical'} iconOnly /> {text}{!one.matches && one.why && `: ${one.why}`}</div>
+  return <div className="small" role="status"><StatusBadge tone={one.matches ? 'ok' : 'critical'} iconOnly /> {text}{!one.matches && one.why && `: ${causeText(one.cause) ?? one.why}`}</div>
 }

@@ -1,8 +1,9 @@
 // What needs attention on all clusters, as one list.
 import type { Cluster, Finding } from '../../api/types'
 import { actionOf } from '../../shared/health/action'
-import { causeOf, titleOf } from '../../shared/health/describe'
+import { explanationOf, titleOf } from '../../shared/health/describe'
 import { href } from '../../shared/router/router'
+import { causeText } from '../../shared/ui/Cause'
 import { t } from '../../text'
 import { currentHealth, stateOf } from './health'
 
@@ -20,12 +21,12 @@ function rowsOf(cluster: Cluster): AlertRow[] {
   const own = (severity: string, title: string, more: Partial<AlertRow> = {}): AlertRow =>
     ({ id: cluster.id, cluster, severity, title, cause: '', since: '', to: href(['c', cluster.id]), ...more })
   const ofFinding = (one: Finding) =>
-    own(one.severity, titleOf(one), { id: `${cluster.id} ${one.rule} ${one.kind}/${one.name}`, cause: causeOf(one), since: one.since, to: actionOf(cluster, one).to })
+    own(one.severity, titleOf(one), { id: `${cluster.id} ${one.rule} ${one.kind}/${one.name}`, cause: explanationOf(one), since: one.since, to: actionOf(cluster, one).to })
   const health = currentHealth(cluster)
   if (health) return [...health.findings.map(ofFinding), ...(health.omitted ? [own('warning', t('health.more', { n: health.omitted }))] : [])]
   const state = stateOf(cluster)
   if (state === 'stopped') return []
-  if (state === 'down') return [own('critical', t('home.alerts.down'), { cause: cluster.why ?? '', since: cluster.since })]
+  if (state === 'down') return [own('critical', t('home.alerts.down'), { cause: causeText(cluster.cause) ?? cluster.why ?? '', since: cluster.since })]
   if (state === 'signedOut') return [own('warning', t('home.signIn'), { to: href(['c', cluster.id, 'sign-in']) })]
   return [own('warning', t('home.alerts.unknown'), { cause: cluster.why ?? '' })]
 }

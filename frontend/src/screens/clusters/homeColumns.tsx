@@ -7,6 +7,7 @@ import { ClusterHealthMark } from '../../shared/health/HealthMark'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { failedAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
+import { causeText } from '../../shared/ui/Cause'
 import { ClusterTile } from '../../shared/ui/ClusterTile'
 import { StateBadge, stateText } from '../../shared/ui/Status'
 import { Ago, For } from '../../shared/ui/time'
@@ -25,7 +26,8 @@ function figure(row: Cluster, section: string, value: ReactNode, bad = false, to
   return <a className={'plainly' + (old ? ' old-figure' : '')} tabIndex={-1} style={bad ? { color: 'var(--sb-down)' } : undefined} href={to}>{value}</a>
 }
 
-const downNames = (row: Cluster) => known(row)?.connections_down?.map((one) => `${one.name}: ${one.error ?? t('status.unreachable')}`).join('\n')
+const whyOf = (row: Cluster): string | undefined => causeText(row.cause) ?? row.why
+const downNames = (row: Cluster) => known(row)?.connections_down?.map((one) => `${one.name}: ${causeText(one.cause) ?? one.error ?? t('status.unreachable')}`).join('\n')
 
 const digits = (value: number) => (value >= 100 || Number.isInteger(value) ? 0 : 1)
 const shown = (value: number | undefined) => (value === undefined ? undefined : number(value, digits(value)))
@@ -60,7 +62,7 @@ export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefin
     { id: 'account', title: t('column.account'), value: (row) => row.signed_in_as, width: 110, show: (row) => row.signed_in_as || <a className="plainly quiet" tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signedOut')}</a> },
     { id: 'odb', title: t('column.odb'), value: (row) => known(row)?.odb.state, width: 100, show: (row) => { const odb = known(row)?.odb; return odb ? <StateBadge state={odb.state} /> : '' } },
     { id: 'known', title: t('home.known'), value: (row) => row.status?.at, width: 104, show: (row) => <Ago at={row.status?.at} /> },
-    { id: 'why', title: t('overview.why'), value: (row) => row.why, least: 160, show: (row) => <span title={row.why}>{row.why}</span> },
+    { id: 'why', title: t('overview.why'), value: whyOf, least: 160, show: (row) => <span title={whyOf(row)}>{whyOf(row)}</span> },
     { id: 'version', title: t('column.release'), value: (row) => known(row)?.version, width: 100 },
     { id: 'address', title: t('column.address'), value: (row) => row.url ?? row.urls[0], least: 180 },
   ]
@@ -100,7 +102,7 @@ function State({ row }: { row: Cluster }) {
 function Findings({ row }: { row: Cluster }) {
   const health = currentHealth(row)
   if (row.stopped) return ''
-  if (row.state !== 'up') return <span className="home-reason" title={row.why}>{row.why}</span>
+  if (row.state !== 'up') return <span className="home-reason" title={whyOf(row)}>{whyOf(row)}</span>
   if (!row.signed_in_as) return <a tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signIn')}</a>
   if (!health) return ''
   if (health.findings.length === 0) return <WithoutFindings cluster={row} />

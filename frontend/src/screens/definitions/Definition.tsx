@@ -8,6 +8,7 @@ import { getAt } from '../../api/pointer'
 import { useDefinition, useReferences } from '../../api/queries'
 import { may, sees, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
+import { Failure } from '../../shared/connections/Failure'
 import { useDeleteWarnings, useSaveWarnings } from '../../shared/form/useWarnings'
 import { Warnings } from '../../shared/changes/Warnings'
 import { type Field, fieldsOfKind } from '../../shared/form/model'
@@ -131,7 +132,7 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
       {ping.isError && <Failed error={ping.error} />}
       {ping.data && (
         <div className={'box ' + (ping.data.ok ? '' : 'bad')} role="status">
-          {ping.data.ok ? t('ping.ok', { ms: number(ping.data.took_ms, 1) }) : t('ping.failed', { ms: number(ping.data.took_ms, 1) })} {ping.data.error}
+          {ping.data.ok ? t('ping.ok', { ms: number(ping.data.took_ms, 1) }) : t('ping.failed', { ms: number(ping.data.took_ms, 1) })} <Failure cluster={cluster} of={definition} cause={ping.data.cause} text={ping.data.error} />
         </div>
       )}
       {ask === 'delete' && <Delete cluster={cluster} definition={definition} onClose={() => setAsk(undefined)} />}

@@ -3,6 +3,7 @@ import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import * as api from '../../api/operations'
 import type { Cluster, Verification } from '../../api/types'
+import { Explained } from '../../shared/ui/Cause'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed, Loading } from '../../shared/ui/states'
@@ -45,7 +46,7 @@ function Checks({ result: { ok, checks } }: { result: Verification }) {
       <div className={ok ? 'box good' : 'box bad'} role="status">
         {ok ? t('objects.verify.ok') : t('objects.verify.notOk', { failed: failed.length, total: checks.length })}
       </div>
-      {failed.map((check) => <p key={check.name}><strong>{titleOf(check.name)}</strong>: {check.error}</p>)}
+      {failed.map((check) => <div key={check.name} className="remedy"><strong>{titleOf(check.name)}</strong>: <Explained cause={check.cause} text={check.error} /></div>)}
       {passed.length > 0 && <p className="small quiet">{t('objects.verify.passed')}: {passed.map((check) => titleOf(check.name)).join(', ')}</p>}
     </>
   )

@@ -7,6 +7,7 @@ import { Discard } from '../../shared/messages/Discard'
 import { groupsAt } from '../../shared/messages/queries'
 import { ResendDialog } from '../../shared/messages/Resend'
 import { withLabels } from '../../shared/records/labels'
+import { Explained } from '../../shared/ui/Cause'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { useSettled } from '../../shared/ui/useSettled'
@@ -76,7 +77,7 @@ function Table({ cluster, name, items, ids, onCheck, onCorrect }: TableProps) {
             <td className="right integration-nowrap">{number(one.line)}</td>
             <td className="integration-text">{Object.entries(one.keys ?? {}).map(([key, values]) => <div key={key}><span className="quiet">{key}</span> {values.slice(0, 5).join(', ')}{values.length > 5 && ', …'}</div>)}</td>
             <td>
-              {withLabels(one.reason)}
+              <Explained cause={one.cause} text={withLabels(one.reason)} />
               {one.count > 1 && <div className="quiet small">{t('integrations.records.group', { n: one.count })}</div>}
               {one.delivered && <div className="quiet small">{t('integrations.records.delivered', { targets: one.delivered.join(', ') })}</div>}
               {one.missing && may(cluster, 'developer') && <div><a href={editorAt(cluster.id, name, one.id)}>{t('integrations.changed.open')}</a></div>}

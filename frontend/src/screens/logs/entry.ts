@@ -1,7 +1,7 @@
 // A log line as the screen presents it.
 import { shown, writeJSON } from '../../api/json'
 import { isObject } from '../../api/pointer'
-import type { LogLine } from '../../api/types'
+import { type LogLine, Text } from '../../api/types'
 import { loggedCause } from '../../shared/messages/cause'
 
 export interface Entry {
@@ -20,7 +20,7 @@ const textOf = (value: unknown) => (typeof value === 'string' && value !== '' ? 
 export function entryOf(line: Pick<LogLine, 'message' | 'fields'>, indent?: number): Entry {
   const all = isObject(line.fields) ? line.fields : {}
   const { message, fields: own, ...rest } = all
-  const fromService = line.message === 'service log' && typeof message === 'string'
+  const fromService = line.message === Text.ServiceLog && typeof message === 'string'
   const pairs = fromService ? [...Object.entries(isObject(own) ? own : {}), ...Object.entries(rest)] : Object.entries(all)
   return {
     message: fromService ? message : line.message, service: textOf(all.service), version: textOf(all.version), stack: textOf(all.stack),

@@ -11,7 +11,7 @@ import { NameField } from '../../shared/list/NameField'
 import { failedSourceAt, fixAt } from '../../shared/messages/fix'
 import { groupsAt, useFailureGroups } from '../../shared/messages/queries'
 import { involvesCode, remedyOf } from '../../shared/messages/remedy'
-import { errorText } from '../../shared/messages/words'
+import { failureText } from '../../shared/messages/words'
 import { messagesAt, traceAt } from '../../shared/router/behind'
 import { href, replace } from '../../shared/router/router'
 import { RemedyButton } from '../../shared/todo/RemedyButton'
@@ -87,7 +87,7 @@ function Group({ todo, group, source, start }: GroupProps) {
     <li className="failure-group">
       <a className="failure-count" href={messagesAt(cluster.id, { cause })} aria-label={t('failures.show', { n: count })}><strong>{number(count)}</strong>{t('failures.unit', { n: count })}</a>
       <div className="failure-cause">
-        <a className="failure-error" href={traceAt(cluster.id, sample.cid, { message: sample.id })} title={sample.error}>{errorText(sample.error) || t('failures.status', { status: String(sample.status) })}</a>
+        <a className="failure-error" href={traceAt(cluster.id, sample.cid, { message: sample.id })} title={sample.error}>{failureText(sample) || t('failures.status', { status: String(sample.status) })}</a>
         <div className="failure-facts">
           {sample.service ? <a href={href(['c', cluster.id, 'services', sample.service])}>{sample.service}</a> : sample.channel && <a href={href(['c', cluster.id, 'd', 'channel', sample.channel])}>{sample.channel}</a>}
           {sample.place && !sample.records && (source?.hash ? <a className="mono" href={failedSourceAt(cluster.id, source.name, sample.place, group.source_version, sample.cid)}>{sample.place}</a> : <code>{sample.place}</code>)}

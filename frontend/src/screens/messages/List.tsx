@@ -22,7 +22,7 @@ import { useMessages } from './queries'
 import { ResendDialog } from '../../shared/messages/Resend'
 import { rowIDs } from './rowIDs'
 import { Scope } from './Scope'
-import { errorText, OutcomeMark, titleOf } from '../../shared/messages/words'
+import { failureText, OutcomeMark, titleOf } from '../../shared/messages/words'
 
 /** A resend, or with discard the ids of messages to discard. */
 interface Action { ids?: string[]; query?: MessageQuery; discard?: string[]; done?: () => void }
@@ -125,7 +125,7 @@ function columnsOf(hasKeys: boolean): ShownColumn<Message>[] {
     { id: 'keys', title: t('businessKeys.column'), standard: hasKeys, width: 112, value: keysText, show: (row) => <span className="message-title" title={keysText(row)}>{row.keys?.[0]?.value}<span className="quiet">{row.keys?.[0]?.name}</span></span> },
     plain('service', t('messages.service'), 150, (row) => row.service),
     { id: 'took', title: t('messages.took'), standard: true, align: 'right', width: 72, value: (row) => row.took_ms, show: (row) => (row.slow ? <b className="warn-text" title={t('messages.slow')}>{took(row.took_ms)}</b> : took(row.took_ms)) },
-    { id: 'error', title: t('messages.error'), standard: true, least: 150, value: (row) => row.error, show: (row) => <span className={'message-error ' + (row.outcome === 'failed' && !row.resolved ? '' : 'quiet')} title={row.error}>{errorText(row.error)}</span> },
+    { id: 'error', title: t('messages.error'), standard: true, least: 150, value: (row) => row.error, show: (row) => <span className={'message-error ' + (row.outcome === 'failed' && !row.resolved ? '' : 'quiet')} title={row.error}>{failureText(row)}</span> },
     plain('node', t('column.node'), 88, (row) => row.node),
     plain('channel', t('messages.channel'), 140, (row) => row.channel),
     plain('transport', t('messages.transport'), 96, (row) => row.transport),

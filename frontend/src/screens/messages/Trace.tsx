@@ -7,6 +7,7 @@ import { useServices } from '../../api/queries'
 import { may, sees } from '../../api/role'
 import { useTodo } from '../../api/todo'
 import type { Cluster, Message, Trace } from '../../api/types'
+import { Failure } from '../../shared/connections/Failure'
 import { failedSourceAt, fixAt } from '../../shared/messages/fix'
 import { useTrace } from '../../shared/messages/queries'
 import { involvesCode, remedyOf } from '../../shared/messages/remedy'
@@ -113,8 +114,10 @@ function Fault({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
   const fix = message.cause && involvesCode(remedy) && fixAt(cluster, services?.find((one) => one.name === at.service), at.place, message.cause)
   return (
     <div className={'box ' + (message.outcome === 'failed' && !message.resolved ? 'bad' : '')} role="status">
-      <strong className="message-fault">{errorText(message.error)}</strong> {message.code && <code className="tag">{message.code}</code>}
-      {cause?.error && cause.error !== message.error && <p style={{ margin: 'var(--sb-1) 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {errorText(cause.error)}</p>}
+      {message.diagnosis
+        ? <Failure cluster={cluster} cause={message.diagnosis} text={errorText(message.error)} />
+        : <><strong className="message-fault">{errorText(message.error)}</strong> {message.code && <code className="tag">{message.code}</code>}</>}
+      {!message.diagnosis && cause?.error && cause.error !== message.error && <p style={{ margin: 'var(--sb-1) 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {errorText(cause.error)}</p>}
       {at.place && at.service && !message.records && <div>{t('messages.place')}: <a className="mono" href={failedSourceAt(cluster.id, at.service, at.place, at.version, message.cid)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
       {fix && <div><Button component="a" href={fix} variant={remedy === 'fix' ? 'filled' : 'default'} mt="sm" td="none" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button></div>}
     </div>

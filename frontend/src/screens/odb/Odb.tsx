@@ -7,6 +7,7 @@ import { confirmed, may, sees } from '../../api/role'
 import { useStatus } from '../../api/status'
 import { CauseCode, type CheckReport, type Cluster, type Finding, type Status } from '../../api/types'
 import { href } from '../../shared/router/router'
+import { Explained } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
@@ -32,8 +33,8 @@ export default function Odb({ cluster }: { cluster: Cluster }) {
         {(now) => (
           <>
             <Behind cluster={cluster} status={now} />
-            {now.odb.state === 'down' && <div className="box bad" role="alert"><strong>{t('odb.away')}</strong> {now.odb.error}</div>}
-            {now.odb.state === 'read-only' && <div className="box bad" role="alert">{now.odb.error}</div>}
+            {now.odb.state === 'down' && <div className="box bad" role="alert"><strong>{t('odb.away')}</strong> <Explained cause={now.odb.cause} text={now.odb.error} /></div>}
+            {now.odb.state === 'read-only' && <div className="box bad" role="alert"><Explained cause={now.odb.cause} text={now.odb.error} /></div>}
             <dl className="facts">
               <dt>{t('column.state')}</dt><dd><StateBadge state={now.odb.state} /> <For at={now.odb.since} /></dd>
               <dt>{t('column.kind')}</dt><dd>{now.odb.kind}</dd>

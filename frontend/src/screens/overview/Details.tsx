@@ -2,6 +2,7 @@
 import type { Cluster, Status } from '../../api/types'
 import { FloatingAt, Keepers } from '../../shared/nodes/Keepers'
 import { href } from '../../shared/router/router'
+import { Explained } from '../../shared/ui/Cause'
 import { StateBadge } from '../../shared/ui/Status'
 import { Ago } from '../../shared/ui/time'
 import { bytes, number, t } from '../../text'
@@ -22,7 +23,7 @@ export function Details({ cluster, status, at }: { cluster: Cluster; status: Sta
           {!backup && absent(t('figures.backup.never'))}
           {backup && <><Ago at={backup.at} /> <span className="quiet">{t(backup.by ? 'figures.backup.by' : 'figures.backup.stopped', { name: backup.by ?? '', revision: backup.revision })}{backup.bytes ? ', ' + bytes(backup.bytes) : ''}</span></>}
         </dd>
-        <dt>{t('column.odb')}</dt><dd><StateBadge state={odb.state} /> {odb.kind} <span className="quiet">{odb.where}</span> {odb.error}</dd>
+        <dt>{t('column.odb')}</dt><dd><StateBadge state={odb.state} /> {odb.kind} <span className="quiet">{odb.where}</span> <Explained cause={odb.cause} text={odb.error} /></dd>
         {status.odb_group && <><dt>{t('keep.title')}</dt><dd><Keepers cluster={cluster} status={status} /></dd></>}
         {status.floating && <><dt>{t('floating.title')}</dt><dd><FloatingAt floating={status.floating} /></dd></>}
         {status.leader && <><dt>{t('overview.leader')}</dt><dd>{status.leader}{status.last_tick && <span className="quiet">, {t('overview.term', { n: status.term ?? 0 })} <Ago at={status.last_tick} /></span>}</dd></>}

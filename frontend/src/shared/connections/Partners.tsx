@@ -1,6 +1,7 @@
 import { useConnections } from '../../api/queries'
 import type { Cluster, Connection } from '../../api/types'
 import { t } from '../../text'
+import { causeText } from '../ui/Cause'
 import { StateBadge } from '../ui/Status'
 import { Ago, For } from '../ui/time'
 
@@ -22,5 +23,5 @@ export function ConnectionState({ cluster, name }: { cluster: Cluster; name: str
 
 /** The error of a connection that has recovered. Earlier releases report only the time of the recovery. */
 export function LastError({ connection }: { connection: Connection }) {
-  return <>{t('objects.lastError')} <Ago at={connection.error_at ?? connection.since} />: {connection.error}</>
+  return <>{t('objects.lastError')} <Ago at={connection.error_at ?? connection.since} />: <span title={connection.error}>{causeText(connection.cause) ?? connection.error}</span></>
 }

@@ -8,7 +8,8 @@ import { severityTone, StatusBadge } from '../ui/Status'
 import { For } from '../ui/time'
 import { actionOf } from './action'
 import { Affected } from './Affected'
-import { causeOf, titleOf } from './describe'
+import { titleOf } from './describe'
+import { FindingCause } from './FindingCause'
 import './health.css'
 
 interface Props {
@@ -51,13 +52,12 @@ function CompactRow({ cluster, finding }: { cluster: Cluster; finding: Finding }
 function FullRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
   const { label, to } = actionOf(cluster, finding, useTodo(cluster).items)
   const title = titleOf(finding)
-  const cause = causeOf(finding)
   return (
     <li data-condition={finding.condition}>
       <StatusBadge tone={severityTone(finding.severity)} iconOnly />
       <div className="grow">
         <div className="findings-title">{title}</div>
-        {cause && <div className="small quiet cut" title={cause}>{cause}</div>}
+        <FindingCause cluster={cluster} of={finding} />
         <Affected cluster={cluster} of={finding.affected} />
         {finding.caused_by && <div className="small quiet">{t('health.causedBy', { name: finding.caused_by })}</div>}
       </div>

@@ -1,15 +1,16 @@
 // Translates findings and alerts. The server's messages are English.
 import { CauseCode, type Finding } from '../../api/types'
 import { optionalText, t } from '../../text'
+import { causeText } from '../ui/Cause'
 
-export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 'value' | 'detail' | 'planned' | 'cause'>
+export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 'value' | 'detail' | 'planned' | 'cause' | 'caused_by'>
 
 /** The conditions of the server's rules. A later release may report others. */
 export const conditions = [
   'connection_down', 'connection_missing', 'node_down', 'node_drained', 'error_rate', 'unresolved', 'job_failed', 'job_late', 'backlog',
   'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'backup_failed', 'odb', 'redis', 'inactive',
   'credentials_rejected', 'latency', 'rejected_requests', 'sign_in_reused', 'unknown_outcome', 'paused', 'messages_lost', 'readings_lost', 'readings_degraded', 'input_changed',
-  'workflow_parked', 'workflow_paused', 'workflow_overdue', 'workflow_failed', 'upgrade_failed',
+  'workflow_parked', 'workflow_paused', 'workflow_overdue', 'workflow_failed', 'upgrade_failed', 'notifier_failed', 'backup_local',
 ] as const
 
 /** With those that api/findings derives for an earlier release. */
@@ -30,14 +31,33 @@ export function titleOf({ condition, kind, name, message, planned, value = 0 }: 
 /** The conditions whose title omits facts that the server's message has. */
 const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age', 'backup_failed', 'latency', 'certificate', 'upgrade_failed']
 
-/** Translates the numbers of parked runs by reason. The finding's button replaces the detail's advice, which is for the CLI. */
+/** Translates the numbers of parked runs by reason. */
 const parkedReasons = (counts: Readonly<Record<string, string>>): string =>
   Object.entries(counts).map(([reason, runs]) => `${optionalText(`workflows.reason.${reason}`) ?? reason}: ${runs}`).join(' · ')
 
 /** The cause, as the server reports it, without a leading name that the title already has. */
-export function causeOf({ condition, name, message, cause, detail = '' }: Subject): string {
-  if (cause?.code === CauseCode.RunsParked) return parkedReasons(cause.params ?? {}) || detail
-  if (condition === 'workflow_failed') return t('health.advice.workflow_failed')
+export function causeOf({ condition, name, message, detail = '' }: Subject): string {
   const text = isCondition(condition) && detail.startsWith(`${name}: `) ? detail.slice(name.length + 2) : detail
   return [summarized.includes(condition) ? message : '', text].filter(Boolean).join(' · ')
+}
+
+/** The conditions whose detail is shown unless it has a code: a service's own error, an unknown failure, or the affected names and periods. */
+const quoted: readonly string[] = ['error_rate', 'job_failed', 'unresolved', 'connection_down', 'notifier_failed', 'connection_missing', 'readings_lost', 'readings_degraded']
+
+/** What happened and what to do, in the user's language. */
+export function explanationOf(subject: Subject): string {
+  const { condition, cause } = subject
+  const translated = causeText(cause)
+  if (translated !== undefined) return translated
+  const advice = optionalText(`health.advice.${condition}`)
+  if (advice === undefined) return causeOf(subject)
+  const reasons = cause?.code === CauseCode.RunsParked ? parkedReasons(cause.params ?? {}) : ''
+  const error = quoted.includes(condition) && !subject.caused_by ? causeOf(subject) : ''
+  return [reasons, error, advice].filter(Boolean).join(' · ')
+}
+
+/** The server's English text, for Details. It is empty if the explanation already shows it. */
+export function originalOf(subject: Subject): string {
+  const detail = causeOf(subject)
+  return detail !== '' && explanationOf(subject).includes(detail) ? '' : [subject.message, subject.detail].filter(Boolean).join(' ')
 }

@@ -38,4 +38,4 @@ export function titleOf(of: Pick<Message, 'method' | 'path' | 'channel' | 'servi
   return file ? `${file} (${of.channel})` : (of.channel ?? of.service ?? of.transport)
 }
 
-export { errorText } from './cause'
+export { errorText, failureText } from './cause'

@@ -8,6 +8,7 @@ import type { Cluster, IntegrationRejectedRecord } from '../../api/types'
 import { resend } from '../messages/queries'
 import { newKey } from '../messages/sendAll'
 import { errorText } from '../messages/words'
+import { Explained } from '../ui/Cause'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { notify } from '../ui/notice'
@@ -59,7 +60,7 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
       calm size="xl" title={t('integrations.correct.title', { n: of.line })} action={t('resend.go')} busy={send.isPending} ready={record !== undefined && !fields.some((field) => isAmbiguous(field, edits[field.id]))}
       aside={<CopyCommand cluster={cluster} words={['messages', 'correct', of.id]} />} onConfirm={() => send.mutate()} onClose={onClose}
     >
-      {send.data ? <div className="box bad" role="alert"><strong>{t('integrations.correct.failed')}</strong> {errorText(send.data.error)}</div> : <div className="box warn">{withLabels(of.reason)}</div>}
+      {send.data ? <div className="box bad" role="alert"><strong>{t('integrations.correct.failed')}</strong> {errorText(send.data.error)}</div> : <div className="box warn"><Explained cause={of.cause} text={withLabels(of.reason)} /></div>}
       {warning && <div className="box warn">{warning}</div>}
       <p>{t('integrations.correct.help')}</p>
       {typeof row === 'string' && <p>{t('integrations.correct.unparsed')} <code>{row}</code></p>}

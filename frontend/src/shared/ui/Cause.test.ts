@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest'
 import { CauseCode } from '../../api/types'
-import { optionalText, time } from '../../text'
+import { languages, time } from '../../text'
 import { causeText } from './Cause'
 
-test('every cause of a pause or warning has a text', () => {
-  const shownAsCounts: string[] = [CauseCode.ODBBehind, CauseCode.ReplicaMerged, CauseCode.RunsParked]
-  expect(Object.values(CauseCode).filter((code) => optionalText(`cause.${code}`) === undefined && !shownAsCounts.includes(code))).toEqual([])
+test('every cause in Go has a text in each language', () => {
+  const shownAsCounts: string[] = [CauseCode.RunsParked]
+  for (const catalogue of Object.values(languages)) {
+    expect(Object.values(CauseCode).filter((code) => !(`cause.${code}` in catalogue) && !shownAsCounts.includes(code))).toEqual([])
+  }
 })
 
 test('a warning has the local time and no CLI flag', () => {

@@ -1,7 +1,7 @@
 // Translates the causes of pauses, warnings and failures. The server's texts are English.
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
-import type { Cause } from '../../api/types'
+import { type Cause, CauseCode } from '../../api/types'
 import { optionalText, t, time } from '../../text'
 
 /** Returns undefined for a cause that is absent, unknown, or lacks a parameter. The caller then shows the server's text. */
@@ -18,7 +18,7 @@ export function causeText(cause: Cause | undefined): string | undefined {
 
 /** The addresses that a definition's `allow` needs, if the cause is a blocked private address. localhost has two. */
 export function addressesToAllow(cause: Cause | undefined): string[] {
-  const address = cause?.code === 'address_blocked' ? cause.params?.address : undefined
+  const address = cause?.code === CauseCode.AddressBlocked ? cause.params?.address : undefined
   if (!address) return []
   return address === '::1' ? ['127.0.0.1', '::1'] : [address]
 }

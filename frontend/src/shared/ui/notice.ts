@@ -2,6 +2,7 @@
 // may offer a way back.
 import { useSyncExternalStore } from 'react'
 import { problemOf } from '../../api/http'
+import { causeText } from './Cause'
 
 export interface Act {
   label: string
@@ -34,7 +35,7 @@ export function notify(text: string, bad = false, act?: Act): void {
 /** Says what failed. */
 export function notifyFailure(error: unknown): void {
   const problem = problemOf(error)
-  notify(problem.detail ?? problem.title, true)
+  notify(causeText(problem.diagnosis) ?? problem.detail ?? problem.title, true)
 }
 
 export function dismiss(id: number): void {

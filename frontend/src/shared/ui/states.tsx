@@ -6,6 +6,7 @@ import { type ReactNode, useEffect, useState } from 'react'
 import { problemOf } from '../../api/http'
 import type { Problem } from '../../api/types'
 import { t } from '../../text'
+import { causeText, Explained } from './Cause'
 import { Cid } from './Cid'
 import { StaleNotice } from './StaleNotice'
 
@@ -42,7 +43,7 @@ export function Failed({ error, retry }: { error: unknown; retry?: () => void })
   return (
     <div className="box bad" role="alert">
       <strong>{titleOf(problem)}</strong>
-      <p>{problem.detail}</p>
+      {problem.diagnosis ? <div className="remedy"><Explained cause={problem.diagnosis} text={problem.detail} /></div> : <p>{problem.detail}</p>}
       {problem.errors && problem.errors.length > 0 && (
         <ul>
           {problem.errors.map((fault) => (
@@ -79,7 +80,7 @@ export function Shown<T>({ of, isNew = false, children }: { of: UseQueryResult<T
   }
   return (
     <>
-      {of.isError && <StaleNotice why={problemOf(of.error).detail ?? ''} />}
+      {of.isError && <StaleNotice why={causeText(problemOf(of.error).diagnosis) ?? problemOf(of.error).detail ?? ''} />}
       {children(of.data)}
     </>
   )

@@ -62,7 +62,7 @@ export const frame = {
   'shell.protected': 'Geschützt: {name}',
   'shell.readOnly': 'Nur lesen',
   'shell.seen': 'zuletzt gesehen',
-  'shell.signInEnded': 'Ihre Anmeldung ist beendet: {why}',
+  'shell.signInEnded': 'Ihre Anmeldung ist beendet.',
   'shell.skip': 'Zum Inhalt springen',
   'shell.unknown': 'Zustand unbekannt',
 } satisfies Record<keyof typeof en, Text>

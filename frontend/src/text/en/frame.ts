@@ -61,7 +61,7 @@ export const frame = {
   'shell.protected': 'Protected: {name}',
   'shell.readOnly': 'Read-only',
   'shell.seen': 'last seen',
-  'shell.signInEnded': 'You were signed out: {why}',
+  'shell.signInEnded': 'Your sign-in has ended.',
   'shell.skip': 'Skip to content',
   'shell.unknown': 'State unknown',
 } satisfies Record<string, Text>

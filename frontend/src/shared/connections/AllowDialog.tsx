@@ -1,0 +1,45 @@
+// Adds blocked addresses to the allowed networks of a saved connection or notifier.
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import * as api from '../../api/operations'
+import { isObject } from '../../api/pointer'
+import type { Cluster } from '../../api/types'
+import { t } from '../../text'
+import { Confirm } from '../ui/Confirm'
+import { notify } from '../ui/notice'
+import { Failed } from '../ui/states'
+import { withAllowed } from './network'
+
+interface Props {
+  cluster: Cluster
+  kind: string
+  name: string
+  addresses: string[]
+  onClose: () => void
+}
+
+export default function AllowDialog({ cluster, kind, name, addresses, onClose }: Props): ReactNode {
+  const queries = useQueryClient()
+  const address = addresses.join(', ')
+  const allow = useMutation({
+    mutationFn: async (): Promise<boolean> => {
+      const { spec, version } = await api.showDefinition(cluster.id, { kind, name })
+      const changed = isObject(spec) ? withAllowed(spec, addresses) : undefined
+      if (changed) await api.putDefinition(cluster.id, { kind, name, 'If-Match': `"${version}"`, body: { spec: changed, reason: t('allow.reason', { address }) } })
+      return changed !== undefined
+    },
+    onSuccess: (saved: boolean): void => {
+      if (!saved) return
+      notify(t('allow.done', { name, address }))
+      void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
+      onClose()
+    },
+  })
+  return (
+    <Confirm calm title={t('allow.title', { address })} action={t('allow.go')} busy={allow.isPending} ready={allow.data !== false} onConfirm={() => allow.mutate()} onClose={onClose}>
+      <p>{t('allow.help', { name, address })}</p>
+      {allow.data === false && <div className="box warn" role="alert">{t('allow.variable', { address })}</div>}
+      {allow.isError && <Failed error={allow.error} />}
+    </Confirm>
+  )
+}
