@@ -2,9 +2,12 @@
 import { useMutation } from '@tanstack/react-query'
 import { problemOf } from '../../api/http'
 import * as api from '../../api/operations'
+import { isObject } from '../../api/pointer'
 import type { Cluster } from '../../api/types'
+import { withAllowed } from '../../shared/connections/network'
 import { check, type Fault } from '../../shared/form/check'
 import type { Field } from '../../shared/form/model'
+import { addressesToAllow, Explained } from '../../shared/ui/Cause'
 import { Failed } from '../../shared/ui/states'
 import { same } from '../../shared/values/diff'
 import { number, t } from '../../text'
@@ -36,20 +39,22 @@ export function useConnectionTest({ cluster, fields, name, spec, onFaults }: Dra
     onError: (error) => { if (problemOf(error).status === 404) next() },
   })
   const current = same(test.variables, spec)
-  return { run, runThen, isPending: test.isPending, result: current ? test.data : undefined, error: current ? test.error : null }
+  return { run, runThen, tested: spec, isPending: test.isPending, result: current ? test.data : undefined, error: current ? test.error : null }
 }
 
-export function TestResult({ test: { result, error } }: { test: ReturnType<typeof useConnectionTest> }) {
+export function TestResult({ test: { result, error, tested }, onSpec }: { test: ReturnType<typeof useConnectionTest>; onSpec: (spec: unknown) => void }) {
   const problem = error && problemOf(error)
   if (problem && !problem.errors?.length) {
     return <div className="definition-test">{problem.status === 404 ? <div className="box warn" role="status">{t('objects.test.older')}</div> : <Failed error={error} />}</div>
   }
   if (!result) return null
   const { ok, node, step = '', took_ms: ms } = result
+  const allowed = isObject(tested) && withAllowed(tested, addressesToAllow(result.cause))
   return (
     <div className="definition-test">
       <div className={ok ? 'box good' : 'box bad'} role="status">
-        <strong>{t(ok ? 'objects.test.ok' : 'objects.test.failed', { node, step, ms: number(ms, 1) })}</strong> {result.error ?? result.note}
+        <strong>{t(ok ? 'objects.test.ok' : 'objects.test.failed', { node, step, ms: number(ms, 1) })}</strong>{' '}
+        <Explained cause={result.cause} text={result.error ?? result.note} onAllow={allowed ? () => onSpec(allowed) : undefined} />
       </div>
     </div>
   )

@@ -66,7 +66,7 @@ export function Editor({ view = 'form', ...subject }: Props) {
       <Draft {...subject} view={view} edit={edit} setEdit={setEdit} onName={(name) => setEdit((now) => ({ ...now, name }))} spec={spec} faults={faults} at={placed.at} warnings={warnings} warningsAt={warned.at} writes={writes} onFaults={setTyping} onSave={() => { if (writes && dirty) review() }}>
         {writes && (
           <div className="foot wrap">
-            {kind.pings && <TestResult test={test} />}
+            {kind.pings && <TestResult test={test} onSpec={(changed) => setEdit((now) => ({ ...now, spec: changed }))} />}
             <Button disabled={!dirty || edit.broken === true} onClick={review}>{t('save.review')}</Button>
             {kind.pings && <Button variant="default" loading={test.isPending} disabled={edit.broken === true} onClick={test.run}>{t('objects.test')}</Button>}
             {(dirty || isNew) && <Button variant="default" onClick={discard}>{isNew ? t('action.cancel') : t('action.discard')}</Button>}

@@ -97,7 +97,7 @@ function Form(props: Props): ReactNode {
         faults={faults} at={placed.at} warnings={[]} warningsAt={new Map()} writes onFaults={setTyping} onSave={() => submit(kind.pings === true)}
       >
         <div className="foot wrap">
-          {kind.pings && <TestResult test={test} />}
+          {kind.pings && <TestResult test={test} onSpec={(changed) => setEdit((now) => ({ ...now, spec: changed }))} />}
           {gate.warnings.length > 0 && <div className="definition-test"><Warnings of={gate.warnings} /></div>}
           {write.error && faults.length === 0 && <div className="definition-test"><Failed error={write.error} /></div>}
           <Button loading={busy} onClick={() => submit(kind.pings === true)}>{t(kind.pings ? 'form.testAndSave' : 'action.save')}</Button>

@@ -11,6 +11,7 @@ import { withLabels } from '../../shared/records/labels'
 import { editorAt, messagesAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import type { Selection } from '../../shared/todo/task'
+import { Explained } from '../../shared/ui/Cause'
 import { t, time } from '../../text'
 import { Entries, type ItemProps, LinkButton } from './parts'
 import { useContent } from './queries'
@@ -40,9 +41,9 @@ export function Outcomes({ cluster, item, start, acts }: ItemProps): ReactNode {
 }
 
 export function Records({ cluster, item, start, acts }: ItemProps): ReactNode {
-  const entry = ({ id, file, line, reason }: TodoRecord): ReactNode => (
+  const entry = ({ id, file, line, reason, cause }: TodoRecord): ReactNode => (
     <li key={id}>
-      <div className="grow">{withLabels(reason)}<div className="small quiet">{[file, t('todo.line', { n: line })].filter(Boolean).join(' · ')}</div></div>
+      <div className="grow"><Explained cause={cause} text={withLabels(reason)} /><div className="small quiet">{[file, t('todo.line', { n: line })].filter(Boolean).join(' · ')}</div></div>
       {acts && <Button variant="subtle" color="gray" onClick={() => start({ type: 'discard', cluster, selection: { ids: [id] } })}>{t('messages.discard')}</Button>}
       {acts && <Button onClick={() => start({ type: 'record', cluster, integration: item.subject, id, file })}>{t('correct.open')}</Button>}
     </li>
