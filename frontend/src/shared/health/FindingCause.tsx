@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import type { Cluster } from '../../api/types'
-import { Failure } from '../connections/Failure'
+import { Failure } from './Failure'
 import { causeText, Original } from '../ui/Cause'
 import { explanationOf, originalOf, type Subject } from './describe'
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { languages } from '../../text'
-import { withAllowed } from '../connections/network'
+import { withAllowed } from './allow'
 import { addressesToAllow } from '../ui/Cause'
 import { conditions, explanationOf, originalOf } from './describe'
 

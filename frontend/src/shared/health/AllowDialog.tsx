@@ -8,7 +8,7 @@ import { t } from '../../text'
 import { Confirm } from '../ui/Confirm'
 import { notify } from '../ui/notice'
 import { Failed } from '../ui/states'
-import { withAllowed } from './network'
+import { withAllowed } from './allow'
 
 interface Props {
   cluster: Cluster
