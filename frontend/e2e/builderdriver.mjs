@@ -18,7 +18,7 @@ export function builderDriver({ page, api, at, button, heading }) {
     part: (title, nth = 0) => page.locator('.builder-card').filter({ has: page.getByText(title, { exact: true }) }).nth(nth).click(),
     counts: (read, written, skipped, rejected) => page.getByText(`${read} read, ${written} written, ${skipped} skipped, ${rejected} rejected`).waitFor(),
     options: (field) => group(field).getByRole('button', { name: 'Options' }).click(),
-    async start(job, name) {
+    start: async (job, name) => {
       if (await button('Create another').isVisible()) await button('Create another').click()
       else await at('/guide')
       await page.locator('.builder-job').getByText(job).click()
@@ -34,7 +34,7 @@ export function builderDriver({ page, api, at, button, heading }) {
       await select(`Value of ${field}`, 'Constant')
       await fill('Constant', value, group(field))
     },
-    async upload(name, content, label = 'Upload file') {
+    upload: async (name, content, label = 'Upload file') => {
       const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button(label).click()])
       await chooser.setFiles({ name, mimeType: 'application/octet-stream', buffer: Buffer.from(content) })
     },

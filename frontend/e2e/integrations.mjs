@@ -119,7 +119,7 @@ async function changedInput({ page, step, look, at, row, button, drop, dialog, w
   })
 }
 
-async function promoteAndDelete({ choose, page, step, look, at, row, button, dialog, test, prod }) {
+async function promoteAndDelete({ choose, page, step, look, at, row, dialog, test, prod }) {
   await step('the promoted integration is editable on the target', async () => {
     const review = reviewPage(page)
     await prod.protect()

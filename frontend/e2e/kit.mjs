@@ -65,13 +65,7 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
     step: (what, act) => step(kit, what, act),
     look: (name) => look(kit, name, audited),
     audit: (on = page) => audit(on),
-    /** Heads of lists and times that have no room, to parts of a pixel. */
-    cut: () => kit.page.locator('.th, .td:has(> time)').evaluateAll((all) => all.filter((one) => {
-      const range = document.createRange()
-      range.selectNodeContents(one)
-      const { paddingLeft, paddingRight } = getComputedStyle(one)
-      return range.getBoundingClientRect().width > one.getBoundingClientRect().width - parseFloat(paddingLeft) - parseFloat(paddingRight) + 0.01
-    }).map((one) => one.textContent)),
+    cut: () => clippedCells(kit.page),
     add: (one, name) => add(kit, one, name),
     async ignoreDisk() {
       const created = await kit.api('definitions/alert', { method: 'POST', body: { name: 'disk', spec: { condition: 'disk', enabled: false } } })
@@ -96,6 +90,14 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
   }
   return kit
 }
+
+/** The texts of column headings and times that are clipped, even by a part of a pixel. */
+const clippedCells = (page) => page.locator('.th, .td:has(> time)').evaluateAll((all) => all.filter((one) => {
+  const range = document.createRange()
+  range.selectNodeContents(one)
+  const { paddingLeft, paddingRight } = getComputedStyle(one)
+  return range.getBoundingClientRect().width > one.getBoundingClientRect().width - parseFloat(paddingLeft) - parseFloat(paddingRight) + 0.01
+}).map((one) => one.textContent))
 
 export async function until(holds, what = 'the condition') {
   const deadline = performance.now() + patience

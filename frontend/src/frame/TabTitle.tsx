@@ -39,7 +39,7 @@ export function TabTitle({ clusters, cluster }: { clusters: readonly Cluster[]; 
   const queries = useQueryClient()
   const waiting = useWaitingRollouts()
   const latest = useRef(waiting)
-  latest.current = waiting
+  useEffect(() => { latest.current = waiting }, [waiting])
   const title = withCount(countTodo(useTodos(clusters, todoRefreshMs), waiting), tabTitle(clusters, open, live.data))
   useEffect(() => {
     document.title = title
@@ -47,7 +47,7 @@ export function TabTitle({ clusters, cluster }: { clusters: readonly Cluster[]; 
       const { items } = await call<List<Cluster>>('clusters')
       const lists = await Promise.all(items.map(async (one) => {
         const query = todoQuery(one)
-        if (isReadable(one)) await queries.prefetchQuery(query)
+        if (isReadable(one)) await queries.query(query).catch(() => undefined) // the state has the error
         const state = queries.getQueryState<TodoList>(query.queryKey)
         return clusterTodo(one, state?.data, state?.error)
       }))

@@ -40,7 +40,7 @@ export default function CompareClusters({ clusters, route }: { clusters: Cluster
       <PageHeader
         title={t('drift.title')}
         help={t('drift.help')}
-        command={a.cluster && b.cluster && { cluster: a.cluster, words: ['export'], then: { cluster: b.cluster, words: ['plan', '-f', '-', '--prune'] } }}
+        command={a.cluster && b.cluster && { cluster: a.cluster, words: ['export'], pipeTo: { cluster: b.cluster, words: ['plan', '-f', '-', '--prune'] } }}
       />
       <FilterBar>
         <Pick label={t('drift.a')} side={a} clusters={clusters} onChange={(id) => show({ a: id, at: undefined })} onRevision={(at) => show({ at })} />

@@ -14,7 +14,7 @@ export interface Command {
   /** What the command reads on standard input. No secret belongs here. */
   input?: string
   /** A second command, which reads what the first one writes. */
-  then?: { cluster: Target | undefined; words: Words }
+  pipeTo?: { cluster: Target | undefined; words: Words }
 }
 
 interface CopyCommandProps extends Command {
@@ -55,9 +55,9 @@ export function CommandHelp({ cluster }: Pick<Command, 'cluster'>) {
   return (cluster?.url ?? cluster?.urls?.[0]) !== undefined && <p className="quiet small" style={{ margin: 'var(--sb-2) 0 0' }}>{t('command.help')}</p>
 }
 
-function Line({ of: { cluster, words, input, then }, own }: { of: Command; own: object }) {
+function Line({ of: { cluster, words, input, pipeTo }, own }: { of: Command; own: object }) {
   const all = typeof words === 'function' ? words() : [words]
-  const line = all.map((one) => commandLine(cluster, one, input)).join('\n') + (then ? ' | ' + commandLine(then.cluster, then.words) : '')
+  const line = all.map((one) => commandLine(cluster, one, input)).join('\n') + (pipeTo ? ' | ' + commandLine(pipeTo.cluster, pipeTo.words) : '')
   return <ShellLine line={line} own={own} />
 }
 

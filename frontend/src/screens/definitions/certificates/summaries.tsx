@@ -6,6 +6,7 @@ import { getAt } from '../../../api/pointer'
 import type { CertificateSummary, Definition } from '../../../api/types'
 import type { ShownColumn } from '../../../shared/list/DataTable'
 import { StatusBadge } from '../../../shared/ui/Status'
+import { useNow } from '../../../shared/ui/time'
 import { plainSpec } from '../../../shared/values/binding'
 import { t, timeAs } from '../../../text'
 
@@ -25,9 +26,10 @@ const day = (at: string): string => timeAs(at, { dateStyle: 'medium' })
 const warningPeriod = 30 * 86_400_000
 
 export function Expiry({ of: { from, until } }: { of: CertificateSummary }): ReactNode {
-  const left = Date.parse(until) - Date.now()
+  const now = useNow()
+  const left = Date.parse(until) - now
   if (left < 0) return <StatusBadge tone="critical" label={t('certificate.expired', { day: day(until) })} />
-  if (Date.parse(from) > Date.now()) return <StatusBadge tone="warning" label={t('certificate.future', { day: day(from) })} />
+  if (Date.parse(from) > now) return <StatusBadge tone="warning" label={t('certificate.future', { day: day(from) })} />
   return <StatusBadge tone={left < warningPeriod ? 'warning' : 'ok'} label={day(until)} />
 }
 
