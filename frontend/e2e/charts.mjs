@@ -179,8 +179,10 @@ async function home(kit) {
     const warehouse = row(/Warehouse/)
     await warehouse.locator('.findings a').first().waitFor()
     await warehouse.getByRole('link', { name: '507 Requests in the last hour' }).waitFor()
-    assert.equal(await warehouse.getByRole('img', { name: /in the last hour/ }).count(), 3)
+    assert.equal(await page.locator('.scroll').evaluate((list) => list.scrollWidth - list.clientWidth), 0, 'the list fits a narrow window')
     await look('home-failing')
+    await page.setViewportSize({ width: 1440, height: 768 })
+    await kit.until(async () => await warehouse.getByRole('img', { name: /in the last hour/ }).count() === 3, 'a wide window shows all trends')
     await warehouse.getByRole('link', { name: 'e2e.reserve 8 of 8 failed' }).click()
     await page.getByText('out of stock').first().waitFor()
   })
@@ -200,6 +202,7 @@ async function home(kit) {
     await page.locator('.scroll').evaluate((list) => { list.scrollTop = list.scrollHeight })
     await row(/Copy 49/).locator('.home-worst').waitFor()
     await page.unrouteAll({ behavior: 'wait' })
+    await page.setViewportSize({ width: 1024, height: 768 })
   })
 }
 

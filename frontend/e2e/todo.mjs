@@ -1,5 +1,6 @@
 // An operator completes an approval, an unknown outcome and failed messages in the to-do list.
 import assert from 'node:assert/strict'
+import { repairs } from './todorepairs.mjs'
 
 const code = `import { service, ServiceError, workflow } from "@signalbox/sdk";
 export const buy = workflow({ name: "todo.buy", id: (order: any) => order.no, run(w, order: any) {
@@ -72,6 +73,26 @@ async function messages({ page, step, look, at, button }, card) {
   })
 }
 
+async function laterMessages({ page, step, api, until }, post, card) {
+  const dialog = page.getByRole('dialog')
+  const unresolved = async () => (await api('messages?unresolved=true&service=todo.book')).body.items.map(({ id }) => id)
+  async function fail() {
+    const before = await unresolved()
+    await post('topics/todo.book/publish', { body: { amount: 'none' } })
+    return until(async () => (await unresolved()).find((id) => !before.includes(id)), 'the message fails')
+  }
+  await step('a message that fails while the dialog is open is not discarded', async () => {
+    await fail()
+    await page.reload()
+    await card('failed_messages').getByRole('button', { name: 'Discard…' }).click()
+    const later = await fail()
+    await dialog.getByRole('button', { name: 'Discard', exact: true }).click()
+    await dialog.waitFor({ state: 'detached' })
+    assert.deepEqual(await unresolved(), [later])
+    await post('messages/discard', { ids: [later] })
+  })
+}
+
 export default async function todo(kit) {
   const { page, step, look, api, until } = kit
   const up = await kit.cluster({ demo: false })
@@ -87,6 +108,13 @@ export default async function todo(kit) {
       await until(async () => (await api('todo')).body.items.reduce((sum, one) => sum + one.count, 0) === 4, 'all four things wait')
       await approvals(kit, post, card)
       await messages(kit, card)
+      await laterMessages(kit, post, card)
+      await repairs({ ...kit, up, post, card })
+    })
+    await step('the link of a notification opens the items of its cluster', async () => {
+      const { cluster_id: own } = (await kit.app(`clusters/${id}/v1/status`)).body
+      await page.evaluate((to) => { location.hash = to }, `#/todo?cluster=${own.slice(0, 16)}`)
+      await until(async () => await page.getByRole('combobox', { name: 'Cluster' }).inputValue() === id, 'the cluster is selected')
     })
     await step('an unreachable cluster does not count as having nothing to do', async () => {
       await page.getByRole('combobox', { name: 'Cluster' }).selectOption(id)

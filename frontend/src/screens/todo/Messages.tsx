@@ -10,7 +10,7 @@ import { businessKeys, decisionLabel, operation } from '../../shared/outcomes/la
 import { withLabels } from '../../shared/records/labels'
 import { editorAt, messagesAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
-import type { Selection } from '../../shared/todo/task'
+import { listedMessages } from '../../shared/todo/task'
 import { Explained } from '../../shared/ui/Cause'
 import { t, time } from '../../text'
 import { Entries, type ItemProps, LinkButton } from './parts'
@@ -73,8 +73,7 @@ export function FailedMessages({ cluster, item, start, acts }: ItemProps): React
   const services = useServices(cluster.id).data
   if (!failure) return null
   const { cause, sample } = failure
-  // If the item names its messages, the others of the group wait for an unknown outcome.
-  const selection: Selection = messages ? { ids: messages.map((one) => one.id) } : { query: { cause }, total: item.count }
+  const selection = listedMessages(item, cause)
   const next = messages?.[0] ?? sample
   const orphaned = item.reason === 'orphaned'
   const fix = action === 'fix' && !orphaned && fixAt(cluster, services?.find((one) => one.name === failure.source_service), sample.place, cause)

@@ -7,6 +7,7 @@ import type { TodoRun } from '../../api/types'
 import { fixAt } from '../../shared/messages/fix'
 import { runAt } from '../../shared/router/behind'
 import { Age } from '../../shared/todo/Age'
+import { needsNewName } from '../../shared/todo/describe'
 import { Failed } from '../../shared/ui/states'
 import type { Verb } from '../../shared/workflows/actions'
 import { reasonLabel } from '../../shared/workflows/labels'
@@ -90,9 +91,16 @@ export function ParkedRuns(props: ItemProps): ReactNode {
 function BrokenRuns(props: ItemProps): ReactNode {
   const { cluster, item } = props
   const fix = fixAt(cluster, useServices(cluster.id).data?.find((one) => one.name === item.subject), undefined, '')
+  if (needsNewName(item)) return <RunActions {...props} all={['close', 'cancel', 'migrate']} />
   return <RunActions {...props} all={['close', 'retry', 'migrate']}>{fix && <LinkButton primary to={fix}>{t('fix.open')}</LinkButton>}</RunActions>
 }
 
 export function FailedRuns(props: ItemProps): ReactNode {
-  return <RunActions {...props} all={['close', 'rerun']} />
+  const { item } = props
+  return (
+    <>
+      {item.restored && <p className="warn-text">{t('todo.restored')}</p>}
+      <RunActions {...props} all={['close', needsNewName(item) ? 'migrate' : 'rerun']} />
+    </>
+  )
 }

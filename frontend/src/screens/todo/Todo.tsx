@@ -15,6 +15,7 @@ import { t } from '../../text'
 import { ItemCard, RolloutCard } from './Card'
 import './cards.css'
 import { Gaps } from './Gaps'
+import { linkedCluster } from './linkedCluster'
 import { byUrgency } from './order'
 
 const pageSize = 30
@@ -24,7 +25,7 @@ const pollMs = (clusters: number): number => Math.max(3000, clusters * 300)
 
 export default function Todo({ clusters, route }: { clusters: Cluster[]; route: Route }): ReactNode {
   const { service } = route.query
-  const chosen = clusters.find((one) => one.id === route.query.cluster)
+  const chosen = linkedCluster(clusters, route.query.cluster)
   const scope = chosen ? [chosen] : clusters
   const lists = useTodos(scope, pollMs(scope.length))
   const waiting = useWaitingRollouts()

@@ -17,7 +17,7 @@ const perRequest = 100
 
 const needsAttention = (one: Discarded) => one.outcome !== 'discarded' || !!one.warning
 
-type Selection = { ids: string[] } | { query: { cause: string }; total: number }
+type Selection = { ids: string[] } | { query: { cause: string; to?: string }; total: number }
 
 async function discardAll(cluster: Cluster, of: Selection, onProgress: (done: number) => void): Promise<Discarded[]> {
   const items: Discarded[] = []
@@ -55,7 +55,7 @@ export function Discard({ cluster, onClose, ...of }: { cluster: Cluster; onClose
   return (
     <Confirm
       title={t('discard.title')} action={t('discard.go')} busy={act.isPending} onConfirm={() => act.mutate()} onClose={onClose}
-      aside={<CopyCommand cluster={cluster} words={['messages', 'discard', ...('ids' in of ? of.ids : ['--cause', of.query.cause])]} />}
+      aside={<CopyCommand cluster={cluster} words={['messages', 'discard', ...('ids' in of ? of.ids : ['--cause', of.query.cause, ...(of.query.to ? ['--listed', of.query.to] : [])])]} />}
     >
       <p><strong>{t('discard.count', { n: total })}</strong></p>
       <p>{t('discard.help')}</p>

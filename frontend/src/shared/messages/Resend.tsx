@@ -21,15 +21,17 @@ interface Props {
   query?: MessageQuery
   /** How many messages the query selects, if that is known. */
   total?: number
+  /** Skips those of the IDs that are resolved by the time of the resend. */
+  skipResolved?: boolean
   onClose: () => void
 }
 
-export function ResendDialog({ cluster, ids, query, total, onClose }: Props) {
+export function ResendDialog({ cluster, ids, query, total, skipResolved, onClose }: Props) {
   const [version, setVersion] = useState('now')
   const [repeat, setRepeat] = useState(false)
   const resending = useResend(cluster)
   const [key] = useState(newKey)
-  const of: Resend = { ...(ids ? { ids } : { query: query ?? {} }), key, version }
+  const of: Resend = { ...(ids ? { ids } : { query: query ?? {} }), ...(skipResolved && { skip_resolved: true }), key, version }
   const plan = useQuery({ queryKey: ['resend', cluster.id, of], gcTime: 0, staleTime: Infinity, retry: false, queryFn: ({ signal }) => resend(cluster, { ...of, dry_run: true }, signal) })
   const repeats = plan.data?.items.filter((one) => one.resolved && one.outcome === 'waiting') ?? []
   const omitted = repeat ? [] : repeats.map((one) => one.id)

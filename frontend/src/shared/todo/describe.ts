@@ -8,8 +8,17 @@ export function titleOf({ kind, reason, subject, count }: TodoItem): string {
   return t(optionalText(key) === undefined ? 'todo.title.other' : key as Key, { name: subject, n: count })
 }
 
+/** Whether the runs can continue only under their workflow's new name. A decision about a step comes first. */
+export const needsNewName = ({ not_deployed: notDeployed = false, action }: TodoItem): boolean => notDeployed && (action === 'fix' || action === 'rerun')
+
+/** Whether the item lists all its failed runs, and none can start again. */
+const isFinal = ({ kind, count, runs = [] }: TodoItem): boolean => kind === 'failed_runs' && runs.length >= count && !runs.some((run) => run.actions?.includes('rerun'))
+
 /** What the user has to do. */
-export function helpOf({ kind, reason, action }: TodoItem): string | undefined {
+export function helpOf(item: TodoItem): string | undefined {
+  const { kind, reason, action } = item
+  if (needsNewName(item)) return t('todo.help.notDeployed')
+  if (isFinal(item)) return t('todo.help.noRerun')
   return optionalText(`todo.help.${reason}`) ?? optionalText(`todo.help.${kind}.${action}`) ?? optionalText(`todo.help.${kind}`)
 }
 

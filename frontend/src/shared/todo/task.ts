@@ -1,9 +1,18 @@
 // What a button of the to-do list opens. A task is a copy, so its dialog outlives the item.
-import type { Cluster, OnceRecord, TodoRun } from '../../api/types'
+import type { Cluster, OnceRecord, TodoItem, TodoRun } from '../../api/types'
 import type { Verb } from '../outcomes/queries'
 import type { Draft } from '../workflows/actions'
 
-export type Selection = { ids: string[] } | { query: { cause: string }; total: number }
+export type Selection = { ids: string[]; skipResolved?: boolean } | { query: { cause: string; to?: string }; total: number }
+
+/** The failed messages that an item shows, without those that arrive later. */
+export function listedMessages({ messages, count, as_of: asOf }: Pick<TodoItem, 'messages' | 'count' | 'as_of'>, cause: string): Selection {
+  // If the item names its messages, the others of the group wait for an unknown outcome.
+  if (messages) return { ids: messages.map((one) => one.id), skipResolved: true }
+  // The end is exclusive, and Date drops fractions of a millisecond.
+  const to = asOf && new Date(Date.parse(asOf) + 1).toISOString()
+  return { query: { cause, ...(to && { to }) }, total: count }
+}
 
 export type Task = { cluster: Cluster } & (
   | { type: 'runs'; workflow: string; listed: TodoRun[]; preset: Draft }
