@@ -8,7 +8,7 @@ export default async function away(kit) {
     await kit.home()
     await page.getByRole('row', { name: /Test bench.*Unreachable/ }).waitFor()
     await at('')
-    await page.getByText('Unreachable', { exact: true }).waitFor()
+    for (const part of ['.bar', '.strip']) await page.locator(part).getByText('Unreachable', { exact: true }).waitFor()
     await page.locator('.strip').getByText(/Retrying in \d+ s|Retrying…/).waitFor()
     await page.locator('.strip').getByRole('button', { name: 'Retry now' }).click()
     await page.locator('.strip').getByText(/Retrying in \d+ s/).waitFor()

@@ -63,7 +63,7 @@ async function messages({ page, step, look, at, button }, card) {
     await button('Record decision').click()
     await page.locator('tr[data-outcome="done"]').waitFor()
     await page.keyboard.press('Escape')
-    await button('Show all items').click()
+    await page.getByRole('link', { name: 'Show all items' }).click()
   })
   await step('a message with bad data is corrected', async () => {
     await card('failed_messages').getByRole('button', { name: 'Correct…' }).click()
