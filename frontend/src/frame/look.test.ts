@@ -21,7 +21,7 @@ it.each([
 const textsLike = (catalog: object, pattern: RegExp) => Object.entries(catalog).filter(([key, text]) => !key.startsWith('synonyms.') && pattern.test(JSON.stringify(text))).map(([key]) => key)
 
 it('no status has a second word', () => {
-  const buttons = ['devices.browse.done']
+  const buttons = ['devices.browse.done', 'send.done']
   expect(textsLike(en, /^"(up|down|degraded|done|succeeded|successful)"$/i)).toEqual(buttons)
 })
 

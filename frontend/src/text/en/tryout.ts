@@ -6,7 +6,7 @@ export const tryout = {
   'checklist.approve.help': 'A label printer waits for your approval.',
   'checklist.build': 'Build your own integration',
   'checklist.build.help': 'Start with one of your files. No code is needed.',
-  'checklist.done': 'Done',
+  'checklist.done': 'Completed',
   'checklist.hide': 'Hide checklist',
   'checklist.order': 'Send an order',
   'checklist.order.help': 'Send the example, then follow its trace.',
