@@ -58,10 +58,10 @@ function helpers({ api }, up) {
   return {
     post,
     source: async (service) => (await api(`services/${service}/source`)).body.files,
-    /** The rows of a query, once it has any. */
-    rows: (connection, sql) => until(async () => {
+    /** The rows of a query, once it has that many. */
+    rows: (connection, sql, count = 1) => until(async () => {
       const { body } = await api('services/e2e.query/invoke', { method: 'POST', body: { connection, sql } })
-      return body.length > 0 && body.map((row) => Object.values(row).join('|'))
+      return body.length >= count && body.map((row) => Object.values(row).join('|'))
     }, sql),
     drop(folder, name, content) {
       mkdirSync(join(up.dir, 'files', folder), { recursive: true })
@@ -223,8 +223,8 @@ async function pagesWithLookup({ page, step, look, start, append, fill, select, 
     await look('builder-lookup')
     await create('items')
     await post('jobs/items/run', {})
-    // The schedule can add a second run.
-    assert.deepEqual(await rows('items.db', 'SELECT DISTINCT code, stock FROM items ORDER BY code'), ['007|3', '010|12000'])
+    // Each page is written separately, and the schedule can add a second run.
+    assert.deepEqual(await rows('items.db', 'SELECT DISTINCT code, stock FROM items ORDER BY code', 2), ['007|3', '010|12000'])
   })
 }
 
