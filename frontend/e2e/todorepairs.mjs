@@ -57,25 +57,25 @@ async function records({ page, step, look, post, card, dialog, until, up }) {
 async function deadline({ page, step, look, at, button, dialog, deploy, start, reaches, stored }) {
   await step('the deadline of a wait is extended', async () => {
     await deploy('repair.order', false)
-    await start({ no: 'W', waits: true })
-    await reaches('W', 'waiting')
-    await at('/workflows/repair.order/W')
+    await start({ no: 'order-1', waits: true })
+    await reaches('order-1', 'waiting')
+    await at('/workflows/repair.order/order-1')
     await button('Extend deadline').click()
     const day = new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10)
     await dialog.getByLabel('New deadline').fill(`${day} 12:00`)
     await look('todo-extend')
     await button('Extend').click()
     await dialog.waitFor({ state: 'detached' })
-    assert.equal(Date.parse((await stored('W')).due), await page.evaluate((local) => Date.parse(local), `${day}T12:00`))
+    assert.equal(Date.parse((await stored('order-1')).due), await page.evaluate((local) => Date.parse(local), `${day}T12:00`))
   })
 }
 
 async function stoppedRuns({ page, step, look, button, card, dialog, deploy, start, reaches }) {
   await step('a failed run starts again with the corrected code', async () => {
-    await start({ no: 'F', status: 422 })
-    await start({ no: 'P', status: 500 })
-    await reaches('F', 'failed')
-    await reaches('P', 'parked')
+    await start({ no: 'order-2', status: 422 })
+    await start({ no: 'order-3', status: 500 })
+    await reaches('order-2', 'failed')
+    await reaches('order-3', 'parked')
     await page.getByRole('navigation').getByRole('link', { name: /^To do/ }).click()
     await deploy('repair.order', true)
     await card('parked_run').waitFor()
@@ -86,14 +86,14 @@ async function stoppedRuns({ page, step, look, button, card, dialog, deploy, sta
     await button('Start 1 run again').waitFor()
     await look('todo-rerun')
     await button('Start 1 run again').click()
-    await reaches('F', 'done')
+    await reaches('order-2', 'done')
     await page.keyboard.press('Escape')
     await dialog.waitFor({ state: 'detached' })
   })
   await step('a parked run is retried in its card', async () => {
     await card('parked_run').getByRole('button', { name: 'Retry' }).click()
     await button('Retry now').click()
-    await reaches('P', 'done')
+    await reaches('order-3', 'done')
     await dialog.waitFor({ state: 'detached' })
   })
 }
@@ -101,8 +101,8 @@ async function stoppedRuns({ page, step, look, button, card, dialog, deploy, sta
 async function renamedWorkflow({ page, step, look, button, card, dialog, deploy, start, reaches, stored }) {
   await step('the failed run of a renamed workflow offers a migration, and is closed', async () => {
     await deploy('repair.order', false)
-    await start({ no: 'C', status: 422 })
-    await reaches('C', 'failed')
+    await start({ no: 'order-4', status: 422 })
+    await reaches('order-4', 'failed')
     await deploy('repair.renamed', false)
     await card('failed_runs').getByText('The workflow is no longer deployed.').waitFor()
     await card('failed_runs').getByRole('button', { name: 'Migrate' }).waitFor()
@@ -111,6 +111,6 @@ async function renamedWorkflow({ page, step, look, button, card, dialog, deploy,
     await look('todo-close')
     await button('Close run').click()
     await dialog.waitFor({ state: 'detached' })
-    assert.equal((await stored('C')).reason, 'closed')
+    assert.equal((await stored('order-4')).reason, 'closed')
   })
 }
