@@ -130,7 +130,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
       await look('nodes-unknown')
       await at('/odb')
       await page.getByText(`Unavailable: ${second}. If any of`).waitFor()
-      await page.getByRole('row', { name: new RegExp(`${second} voter not responding`) }).waitFor()
+      await page.getByRole('row', { name: new RegExp(`${second} voter Unreachable`) }).waitFor()
       await page.getByRole('link', { name: 'No fault tolerance' }).waitFor()
       await look('nodes-odb-missing')
       process.kill(voter.pid, 'SIGSTOP')
