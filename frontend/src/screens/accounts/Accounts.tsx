@@ -47,7 +47,7 @@ export default function Accounts({ cluster, route }: { cluster: Cluster; route: 
       {creating === 'accounts' && <Edit cluster={cluster} account={undefined} onClose={close} />}
       {creating === 'tokens' && <NewToken cluster={cluster} onClose={close} />}
       <Tabs label={t('place.accounts')} now={tab} tabs={[['accounts', t('place.accounts')], ['tokens', t('tokens.title')]]} onTab={(next) => replace(href(['c', cluster.id, 'accounts'], { tab: next === 'tokens' ? next : undefined }))} />
-      {tab === 'tokens' ? <Tokens cluster={cluster} /> : <List cluster={cluster} />}
+      {tab === 'tokens' ? <Tokens cluster={cluster} onCreate={() => setCreating('tokens')} /> : <List cluster={cluster} />}
     </div>
   )
 }

@@ -26,17 +26,22 @@ const hour = 3600
 const lives = { '1h': hour, '8h': 8 * hour, '24h': 24 * hour, '720h': 30 * 24 * hour, '2160h': 90 * 24 * hour, '8760h': 365 * 24 * hour } as const
 type Life = keyof typeof lives | 'never'
 
-export function Tokens({ cluster }: { cluster: Cluster }) {
+export function Tokens({ cluster, onCreate }: { cluster: Cluster; onCreate: () => void }) {
   const tokens = useTokens(cluster.id)
   const me = useMe(cluster.id)
   const [revoking, setRevoking] = useState<Token>()
   const writes = may(cluster, 'admin')
   const own = me.data?.token
   const columns = useMemo(() => columnsOfTokens(cluster.id, writes ? setRevoking : undefined, own), [cluster.id, writes, own])
+  const empty = (
+    <Blank icon={KeyRound} title={t('tokens.empty')} help={t('tokens.empty.help')}>
+      {writes && <Button onClick={onCreate}>{t('tokens.make')}</Button>}
+    </Blank>
+  )
   return (
     <>
       <Shown of={tokens}>
-        {(rows) => <DataTable name="tokens" label={t('tokens.title')} rows={rows} columns={columns} id={id} text={text} empty={<Blank icon={KeyRound} title={t('tokens.empty')} />} />}
+        {(rows) => <DataTable name="tokens" label={t('tokens.title')} rows={rows} columns={columns} id={id} text={text} empty={empty} />}
       </Shown>
       {revoking && <Revoke cluster={cluster} token={revoking} own={revoking.id === own} onClose={() => setRevoking(undefined)} />}
     </>

@@ -49,7 +49,7 @@ function Log({ cluster, route }: { cluster: string; route: Route }) {
   const put = (next: Record<string, string | undefined>) => replace(href(['c', cluster, 'audit'], next))
   const empty = Object.keys(filter).length > 0
     ? <Blank icon={ScrollText} title={t('list.nothing')}><Button variant="default" onClick={() => put({})}>{t('list.reset')}</Button></Blank>
-    : <Blank icon={ScrollText} title={t('audit.empty')} />
+    : <Blank icon={ScrollText} title={t('audit.empty')} help={t('audit.empty.help')}><Button variant="default" onClick={() => void log.refetch()}>{t('audit.again')}</Button></Blank>
   return (
     <>
       {log.isError && <Failed error={log.error} retry={() => void log.refetch()} />}

@@ -1,4 +1,5 @@
 // All jobs, and the last runs of all, as lists to search and to filter.
+import { Button } from '@mantine/core'
 import { use, useMemo } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, Finding, Job, Run } from '../../api/types'
@@ -64,13 +65,18 @@ const runColumns = (): ShownColumn<Run>[] => [
 export function RunList({ cluster }: { cluster: Cluster }) {
   const runs = useRuns(cluster, { own: false, limit: 500 })
   const columns = useMemo(() => runColumns(), [])
+  const empty = (
+    <Blank title={t('jobs.runs.none')} help={t('jobs.runs.none.help')}>
+      <Button variant="default" component="a" href={href(['c', cluster.id, 'jobs'], { tab: 'list' })}>{t('jobs.tab.list')}</Button>
+    </Blank>
+  )
   return (
     <div className="filling">
       <Shown of={runs}>
         {({ items, more }) => (
           <>
             <DataTable
-              name="runs" label={t('jobs.tab.runs')} rows={items} columns={columns} id={(row) => row.id} empty={<Blank title={t('jobs.runs.none')} />}
+              name="runs" label={t('jobs.tab.runs')} rows={items} columns={columns} id={(row) => row.id} empty={empty}
               text={(row) => [row.job, row.state, row.reason, row.node, row.service, row.cid, row.by].join(' ')} open={(row) => href(['c', cluster.id, 'jobs', row.job], { run: row.id })}
             />
             {more && <p className="quiet small">{t('jobs.runs.newest', { n: items.length })}</p>}

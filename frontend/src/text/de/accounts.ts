@@ -53,6 +53,7 @@ export const accounts = {
   'tokens.address': 'Quelladresse',
   'tokens.creator': 'Erstellt von',
   'tokens.empty': 'Noch keine Tokens',
+  'tokens.empty.help': 'Erstellen Sie ein Token für jedes Skript und jede Pipeline, die auf diesen Cluster zugreifen soll.',
   'tokens.ends': 'Endet',
   'tokens.forever': 'Es gilt, bis jemand es widerruft. Besser eines, das endet.',
   'tokens.help': 'Was Programme und diese App statt eines Passworts zeigen. Das Geheimnis eines Tokens wird einmal gezeigt.',

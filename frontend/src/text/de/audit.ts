@@ -139,6 +139,7 @@ export const audit = {
   'audit.deployed': { one: '{n} Paket bereitgestellt', other: '{n} Pakete bereitgestellt' },
   'audit.detail': 'Einzelheiten',
   'audit.empty': 'Noch nichts aufgezeichnet',
+  'audit.empty.help': 'Änderungen und Anmeldungen werden automatisch aufgezeichnet. Aktualisieren Sie, um neue Einträge zu laden.',
   'audit.export': 'Exportieren',
   'audit.filters': 'Weitere Filter',
   'audit.find': 'Suchen',

@@ -114,6 +114,7 @@ export const jobs = {
   'jobs.running': 'Läuft gerade',
   'jobs.runs.newest': 'Das sind die neuesten {n}; ältere stehen beim einzelnen Job.',
   'jobs.runs.none': 'Noch wurde nichts aufgerufen',
+  'jobs.runs.none.help': 'Ein Lauf erscheint hier, sobald ein Job fällig ist. Öffnen Sie einen Job, um den nächsten Lauf zu sehen oder ihn sofort zu starten.',
   'jobs.runsOf': 'Seine Läufe',
   'jobs.service': 'Dienst',
   'jobs.started': 'Begann',

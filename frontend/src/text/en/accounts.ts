@@ -52,6 +52,7 @@ export const accounts = {
   'tokens.address': 'Source address',
   'tokens.creator': 'Created by',
   'tokens.empty': 'No tokens yet',
+  'tokens.empty.help': 'Create a token for each script or pipeline that needs access to this cluster.',
   'tokens.ends': 'Expires',
   'tokens.forever': 'This token stays valid until it is revoked. An expiry date is recommended.',
   'tokens.help': 'API clients and this app authenticate with tokens instead of passwords. A token\'s secret is shown only once.',

@@ -138,6 +138,7 @@ export const audit = {
   'audit.deployed': { one: '{n} package deployed', other: '{n} packages deployed' },
   'audit.detail': 'Detail',
   'audit.empty': 'No entries yet',
+  'audit.empty.help': 'Changes and sign-ins are recorded automatically. Refresh to load new entries.',
   'audit.export': 'Export',
   'audit.filters': 'More filters',
   'audit.find': 'Find',

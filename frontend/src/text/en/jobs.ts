@@ -113,6 +113,7 @@ export const jobs = {
   'jobs.running': 'Running now',
   'jobs.runs.newest': 'Showing the latest {n}. Open a job to see older runs.',
   'jobs.runs.none': 'No runs yet',
+  'jobs.runs.none.help': 'A run appears here when a job is due. Open a job to see its next run or to start it now.',
   'jobs.runsOf': 'Show runs',
   'jobs.service': 'Service',
   'jobs.started': 'Started',
