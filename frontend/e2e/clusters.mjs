@@ -231,7 +231,7 @@ async function compare(kit, main, other) {
     await page.getByRole('link', { name: 'drift.partner' }).click()
     await page.getByRole('region', { name: 'outgoing/drift.partner' }).getByText('prod-erp').waitFor()
     await look('compare')
-    await page.getByRole('button', { name: /CLI|command/ }).first().click()
+    await kit.choose('Show CLI command')
     await page.getByText(/signalbox export .*\| signalbox plan -f -/).waitFor()
     await page.keyboard.press('Escape')
   })

@@ -30,7 +30,7 @@ export default async function queues({ page, step, look, at, api, row }) {
     await publish('{"bad": true}')
     await subscription().getByRole('link', { name: '1', exact: true }).waitFor()
     await succeeds('topics/e2e.orders/publish', { method: 'POST', body: { body: {} } })
-    await page.getByText(/the outgoing connection e2e-erp is down/).waitFor()
+    await page.getByText('Messages wait until e2e-erp is available again.').waitFor()
     await look('queues')
     await at('/d/channel')
     await row(/e2e-billing Paused/).waitFor()
