@@ -36,13 +36,16 @@ func TestEveryRouteChecksItsRole(t *testing.T) {
 	status := controlPort(t, n)
 	open := []string{"claim", "commitToJoin", "finishOIDC", "health", "join", "joinAsWitness", "listIdentityProviders", "renewSignIn", "signIn", "startOIDC"}
 	ownAccount := []string{"signOut", "changePassword", "startEnrollment", "enableSecondFactor", "disableSecondFactor"}
+	// It only parses the certificates in its body, which a viewer can read in their definitions.
+	const describeCertificates = "describeCertificates"
 	for pattern, operations := range doc.Paths {
 		path := strings.NewReplacer("{", "", "}", "").Replace(pattern)
 		for method, op := range operations {
 			if slices.Contains(open, op.OperationID) {
 				continue
 			}
-			if method != "get" && !op.Role.Includes(odb.Operator) && !slices.Contains(ownAccount, op.OperationID) {
+			reads := method == "get" || op.OperationID == describeCertificates
+			if !reads && !op.Role.Includes(odb.Operator) && !slices.Contains(ownAccount, op.OperationID) {
 				t.Errorf("%s is a %s, but requires only the role %q", op.OperationID, method, op.Role)
 			}
 			if got := status(method, path, ""); got != http.StatusUnauthorized {

@@ -511,6 +511,18 @@
     - code: enrollment_required
       status: [401]
       meaning: The account must set up a second factor. Repeat the sign-in with the `ticket` from `enrollment` and a `code` of its key.
+    - code: send_file_exists
+      status: [409]
+      meaning: The channel's folder already has a file with the name of the one that was [sent](../guides/send.md).
+    - code: send_file_name
+      status: [422]
+      meaning: The name of the sent file is invalid, or the channel would not read it.
+    - code: send_other_path
+      status: [422]
+      meaning: The method or path of the sent request does not belong to the channel.
+    - code: send_paused
+      status: [409]
+      meaning: The channel or the cluster is paused, so nothing was sent.
     - code: slow_down
       status: [409]
       meaning: Like `authorization_pending`, but increase the interval by 5 seconds.
@@ -530,8 +542,8 @@
       status: [401]
       meaning: The token, password or session is missing, invalid or expired.
     - code: unavailable
-      status: [503]
-      meaning: The ODB, Redis or another node is unavailable, or this node is too busy. If `detail` says that a change may have taken effect, check before you retry.
+      status: [503, 502]
+      meaning: The ODB, Redis or another node is unavailable, this node is too busy, or a sent file could not be stored (502). If `detail` says that a change may have taken effect, check before you retry.
     - code: unsupported_type
       status: [415]
       meaning: The request has the wrong content type. Most routes require `application/json`.
@@ -554,6 +566,12 @@
 
     - code: odb
       meaning: A node has rejoined a [rescued cluster](../operations/recovery.md) with messages or changes that need a review.
+    - code: invalid_record
+      meaning: An integration has rejected its input as a whole.
+    - code: replica_merged
+      meaning: The [cause](causes.md) of the finding that a returning node's replica was merged.
+    - code: runs_parked
+      meaning: The [cause](causes.md) of the finding about parked workflow runs.
 - title: Merge plans
   intro: The plan of a [merge or revert](../guides/projects.md) lists these codes in `risks` and `errors`. An error prevents applying it.
   codes:
@@ -687,6 +705,8 @@
       meaning: The signal responds to a question that already has a response or has timed out, or the run no longer has the given version.
     - code: workflow.canceled
       meaning: An operator canceled the run or its parent.
+    - code: workflow.closed
+      meaning: An operator closed the run without its undo.
     - code: workflow.failed
       status: [409]
       meaning: The function called `w.fail`. In the message log, the run has failed or was canceled.
@@ -702,6 +722,8 @@
     - code: workflow.step_failed
       status: [422]
       meaning: An operator rejected the step with `workflow settle --fail`.
+    - code: workflow.unsettled
+      meaning: The run was closed although the step may have happened.
 - title: Samples of integrations
   intro: The [builder](../guides/mapper.md) reports these codes when it analyzes a sample.
   codes:
