@@ -1,11 +1,9 @@
 // The destinations of alerts, each with its test button.
 import { Button } from '@mantine/core'
 import { Send } from 'lucide-react'
-import { useState } from 'react'
 import { useDefinitions } from '../../api/queries'
 import { may } from '../../api/role'
-import type { Cluster, Definition, Finding, NotifierTest } from '../../api/types'
-import { Failure } from '../../shared/health/Failure'
+import type { Cluster, Definition, Finding } from '../../api/types'
 import { FindingCause } from '../../shared/health/FindingCause'
 import { ObjectHealth } from '../../shared/health/HealthMark'
 import { TestNotifier } from '../../shared/health/TestNotifier'
@@ -57,7 +55,7 @@ export default function Notifiers({ cluster }: { cluster: Cluster }) {
               <thead>
                 <tr><th>{t('column.name')}</th><th>{t('column.state')}</th><th>{t('alerts.notifiers.type')}</th><th>{t('alerts.notifiers.target')}</th><th>{t('alerts.notifiers.receives')}</th><th><span className="sr">{t('alerts.actions')}</span></th></tr>
               </thead>
-              <tbody>{list.map((one) => <NotifierRow key={`${one.name} ${one.version}`} cluster={cluster} notifier={one} findings={findings.get(one.name)} />)}</tbody>
+              <tbody>{list.map((one) => <NotifierRow key={one.name} cluster={cluster} notifier={one} findings={findings.get(one.name)} />)}</tbody>
             </table>
           )}
       </Shown>
@@ -71,28 +69,22 @@ function filterText({ enabled = true, severity, rules = [], objects = [] }: Noti
   return filters.length === 0 ? t('alerts.scope.all') : filters.join(', ')
 }
 
-/** Its key includes the version, so that a change to the notifier clears the result of its test. */
 function NotifierRow({ cluster, notifier, findings }: { cluster: Cluster; notifier: Definition; findings: Finding[] | undefined }) {
   const { name } = notifier
   const spec = plainSpec(notifier) as NotifierSpec
   const { type = 'mail', format, to, service } = spec
   const shownType = type === 'webhook' && (format === 'slack' || format === 'teams') ? format : type
-  const [test, setTest] = useState<NotifierTest>()
-  const failed = test?.ok === false ? test : undefined
-  const health = failed ? <StatusBadge tone="warning" label={t('health.test.failedState')} /> : <ObjectHealth findings={findings} />
   return (
     <tr>
       <td><a href={href(['c', cluster.id, 'd', 'notifier', name])}>{name}</a></td>
       <td className="notifier-state">
-        {spec.enabled === false ? <StatusBadge tone="stopped" label={t('objects.disabled')} /> : health}
-        {failed
-          ? <div className="small quiet findings-cause" role="alert"><Failure cluster={cluster} of={{ kind: 'notifier', name }} cause={failed.cause} text={failed.error} /></div>
-          : findings?.map((one) => <FindingCause key={one.rule} cluster={cluster} of={one} />)}
+        {spec.enabled === false ? <StatusBadge tone="stopped" label={t('objects.disabled')} /> : <ObjectHealth findings={findings} />}
+        {findings?.map((one) => <FindingCause key={one.rule} cluster={cluster} of={one} />)}
       </td>
       <td>{t(`alerts.type.${shownType}`)}</td>
       <td>{type === 'webhook' ? <span className="quiet">{t('alerts.notifiers.secret')}</span> : service || to?.join(', ')}</td>
       <td>{filterText(spec)}</td>
-      <td className="right"><TestNotifier cluster={cluster} name={name} onResult={setTest} /></td>
+      <td className="right"><TestNotifier cluster={cluster} name={name} /></td>
     </tr>
   )
 }

@@ -103,7 +103,6 @@ export const health = {
   'health.planned.upgrade': 'Knoten {name} wird aktualisiert',
   'health.test': 'Test senden',
   'health.test.failed': '{name} konnte die Testbenachrichtigung nicht senden: {error}',
-  'health.test.failedState': 'Test fehlgeschlagen',
   'health.test.sent': 'Testbenachrichtigung über {name} gesendet.',
   'health.title.backlog': { one: 'Kanal {name} hat einen Rückstau von {n} Nachricht', other: 'Kanal {name} hat einen Rückstau von {n} Nachrichten' },
   'health.title.backup_age': { one: 'Seit {n} Tag keine Sicherung', other: 'Seit {n} Tagen keine Sicherung' },

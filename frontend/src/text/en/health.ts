@@ -102,7 +102,6 @@ export const health = {
   'health.planned.upgrade': 'Node {name} is being upgraded',
   'health.test': 'Send test',
   'health.test.failed': '{name} could not send the test notification: {error}',
-  'health.test.failedState': 'Test failed',
   'health.test.sent': 'Test notification sent through {name}.',
   'health.title.backlog': { one: 'Channel {name} has a backlog of {n} message', other: 'Channel {name} has a backlog of {n} messages' },
   'health.title.backup_age': { one: 'No backup for {n} day', other: 'No backup for {n} days' },
