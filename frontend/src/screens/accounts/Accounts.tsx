@@ -79,20 +79,20 @@ function List({ cluster }: { cluster: Cluster }) {
 function columnsOfAccounts(cluster: string, ask: ((asked: Asked) => void) | undefined): ShownColumn<Account>[] {
   const columns: ShownColumn<Account>[] = [
     { id: 'name', title: t('column.account'), standard: true, value: (row) => row.name, show: (row) => <a href={href(['c', cluster, 'accounts'], { account: row.name })}>{row.name}</a> },
-    { id: 'role', title: t('account.role'), standard: true, value: (row) => row.role, options: [...roles], width: 120 },
-    { id: 'password', title: t('signIn.password'), standard: true, width: 140, value: (row) => (row.identity ? t('sso.account', { name: row.identity }) : t(row.has_password ? 'account.hasPassword' : 'account.tokensOnly')) },
+    { id: 'role', title: t('account.role'), standard: true, value: (row) => row.role, options: [...roles], width: 90 },
+    { id: 'password', title: t('signIn.password'), standard: true, width: 110, value: (row) => (row.identity ? t('sso.account', { name: row.identity }) : t(row.has_password ? 'account.hasPassword' : 'account.tokensOnly')) },
     {
       id: 'factor', title: t('factor.title'), standard: true, width: 170, value: (row) => factorState(row.second_factor),
       show: (row) => (ask && row.second_factor
         ? <Button size="compact-xs" variant="subtle" title={t('factor.of', { name: row.name })} onClick={() => ask({ what: 'factor', account: row })}>{factorState(row.second_factor)}</Button>
         : factorState(row.second_factor)),
     },
-    { id: 'state', title: t('column.state'), standard: true, width: 130, value: (row) => (row.disabled ? t('account.disabled') : locked(row) ? t('account.locked') : t('account.active')) },
-    { id: 'created', title: t('account.created'), standard: true, width: 120, value: (row) => row.created, show: (row) => <Ago at={row.created} /> },
+    { id: 'state', title: t('column.state'), standard: true, width: 100, value: (row) => (row.disabled ? t('account.disabled') : locked(row) ? t('account.locked') : t('account.active')) },
+    { id: 'created', title: t('account.created'), width: 120, value: (row) => row.created, show: (row) => <Ago at={row.created} /> },
   ]
   if (!ask) return columns
   return [...columns, {
-    id: '.act', title: t('node.act'), standard: true, width: 170, value: () => undefined,
+    id: '.act', title: t('node.act'), standard: true, width: 160, value: () => undefined,
     show: (row) => (
       <span className="row">
         <Button size="compact-xs" variant="default" aria-label={t('account.editOne', { name: row.name })} onClick={() => ask({ what: 'edit', account: row })}>{t('account.edit')}</Button>

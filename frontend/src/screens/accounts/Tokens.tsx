@@ -62,18 +62,18 @@ function Creators({ cluster, token }: { cluster: string; token: Token }) {
 
 function columnsOfTokens(cluster: string, revoke: ((token: Token) => void) | undefined, own: string | undefined): ShownColumn<Token>[] {
   const columns: ShownColumn<Token>[] = [
-    { id: 'account', title: t('column.account'), standard: true, width: 140, value: (row) => row.account },
-    { id: 'role', title: t('account.role'), standard: true, width: 110, value: (row) => row.role, options: [...roles] },
+    { id: 'account', title: t('column.account'), standard: true, width: 100, value: (row) => row.account },
+    { id: 'role', title: t('account.role'), standard: true, width: 84, value: (row) => row.role, options: [...roles] },
     { id: 'note', title: t('tokens.note'), standard: true, value: (row) => row.note, show: (row) => <>{row.note} {row.id === own && <span className="tag">{t('tokens.own')}</span>}</> },
-    { id: 'expires', title: t('tokens.ends'), standard: true, width: 180, value: (row) => row.expires ?? '9999', show: (row) => (row.expires ? <span style={over(row) ? { color: 'var(--sb-down)' } : {}}>{over(row) ? t('tokens.over') : <At at={row.expires} />}</span> : t('access.never')) },
-    { id: 'creator', title: t('tokens.creator'), standard: true, width: 210, value: (row) => row.created_by, show: (row) => <Creators cluster={cluster} token={row} /> },
-    { id: 'used', title: t('tokens.lastUse'), standard: true, width: 110, value: (row) => row.last_used, show: (row) => row.last_used && <Ago at={row.last_used} /> },
+    { id: 'expires', title: t('tokens.ends'), standard: true, width: 150, value: (row) => row.expires ?? '9999', show: (row) => (row.expires ? <span style={over(row) ? { color: 'var(--sb-down)' } : {}}>{over(row) ? t('tokens.over') : <At at={row.expires} />}</span> : t('access.never')) },
+    { id: 'creator', title: t('tokens.creator'), standard: true, width: 120, value: (row) => row.created_by, show: (row) => <Creators cluster={cluster} token={row} /> },
+    { id: 'used', title: t('tokens.lastUse'), standard: true, width: 96, value: (row) => row.last_used, show: (row) => row.last_used && <Ago at={row.last_used} /> },
     { id: 'address', title: t('tokens.address'), width: 140, value: (row) => row.last_address },
     { id: 'created', title: t('account.created'), width: 110, value: (row) => row.created, show: (row) => <Ago at={row.created} /> },
     { id: 'id', title: t('tokens.id'), width: 230, value: (row) => row.id, show: (row) => <code>{row.id}</code> },
   ]
   if (!revoke) return columns
-  return [...columns, { id: '.act', title: t('node.act'), standard: true, width: 110, value: () => undefined, show: (row) => <Button size="compact-xs" variant="default" c="var(--sb-down)" aria-label={t('tokens.revokeOne', { name: row.note || row.account })} onClick={() => revoke(row)}>{t('tokens.revoke')}</Button> }]
+  return [...columns, { id: '.act', title: t('node.act'), standard: true, width: 90, value: () => undefined, show: (row) => <Button size="compact-xs" variant="default" c="var(--sb-down)" aria-label={t('tokens.revokeOne', { name: row.note || row.account })} onClick={() => revoke(row)}>{t('tokens.revoke')}</Button> }]
 }
 
 export function NewToken({ cluster, onClose }: { cluster: Cluster; onClose: () => void }) {
