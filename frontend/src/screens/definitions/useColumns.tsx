@@ -42,7 +42,7 @@ export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Colum
     const promoted = (id: string, size: Partial<Column>) => rest.filter((one) => one.id === id).map((one) => ({ ...one, ...size, standard: true }))
     const own = scope === 'channel'
       ? [{ ...text('.source', t('objects.column.source'), sourceOf, 180), standard: innerWidth >= wideWindow }, ...promoted('service', { title: t('objects.column.service'), least: 110 }), securityColumn(), ...traffic, lastColumn(last)]
-      : [...promoted('type', { width: 130 }).map(withSoap), text('.target', t('objects.column.target'), targetOf, 240), ...traffic]
+      : [...promoted('type', { width: 130 }).map(withSoap), text('.target', t('objects.column.target'), targetOf, 180), ...traffic]
     const optional = rest.filter((one) => !own.some(({ id }) => id === one.id)).map((one) => ({ ...one, standard: false }))
     return [{ ...name, least: 180 }, healthColumn(findings, complete, paused), ...own, ...optional]
   }, [cluster, scope, fields, figures, findings, complete, paused, last])

@@ -24,7 +24,7 @@ export const drift = {
   'promoted.noAccess': 'Das Zurückübertragen erfordert Schreibzugriff auf {name} mit der Rolle developer. Sie können die Änderungen stattdessen exportieren:',
   'promoted.noAuthor': 'Nicht im jüngeren Verlauf',
   'promoted.older': 'Upgrade nötig',
-  'promoted.repeat': 'Umbenanntes und Gelöschtes wird nicht zurückkopiert. Wiederholen Sie die Änderung in der Quelle.',
+  'promoted.repeat': 'Umbenanntes und Gelöschtes wird nicht zurückübertragen. Wiederholen Sie die Änderung in der Quelle.',
   'promoted.unavailable': 'Nicht verfügbar',
   'promoted.unchanged': 'Unverändert',
   'promoted.unnamed': 'Projekt ohne Namen',

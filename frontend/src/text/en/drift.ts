@@ -23,7 +23,7 @@ export const drift = {
   'promoted.noAccess': 'Promoting back requires write access to {name} with the developer role. You can export the changes instead:',
   'promoted.noAuthor': 'Not in the recent history',
   'promoted.older': 'Needs upgrade',
-  'promoted.repeat': 'Renamed and deleted items are not copied back. Repeat the change in the source.',
+  'promoted.repeat': 'Renamed and deleted items are not promoted back. Repeat the change in the source.',
   'promoted.unavailable': 'Unavailable',
   'promoted.unchanged': 'No local changes',
   'promoted.unnamed': 'unnamed project',

@@ -117,7 +117,7 @@ export const rollouts = {
   'rollout.help': 'Promote a change or upgrade the binary on several clusters, in waves.',
   'rollout.include': 'Include',
   'rollout.includes': 'This run includes {names}.',
-  'rollout.inherited': 'An earlier promotion failed here. This promotion may promote the same change to the other clusters, even if you revert or correct it here.',
+  'rollout.inherited': 'An earlier promotion failed here. This promotion may apply the same change to the other clusters, even if you revert or correct it here.',
   'rollout.lastAttempt': 'Last attempt: {why}',
   'rollout.later': 'The cluster has been changed since the promotion.',
   'rollout.later.force': 'Undo the later changes too',
