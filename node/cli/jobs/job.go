@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 )
 
@@ -186,7 +187,7 @@ func untilText(p *client.Pause) string {
 
 func newResume(a *app) *cobra.Command {
 	var all bool
-	var listed command.Listed
+	var listed listing.Listed
 	cmd := &cobra.Command{
 		Use: "resume JOB|--all", Short: "Resume one job or all jobs",
 		Long: `Resumes a paused job. --all ends a cluster-wide pause; jobs that were paused

@@ -10,12 +10,13 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 )
 
 func newDiscard(a *app) *cobra.Command {
 	cause := ""
-	var listed command.Listed
+	var listed listing.Listed
 	cmd := &cobra.Command{
 		Use: "discard [ID…]", Short: "Resolve failed messages without processing them",
 		Long: `Marks failed messages as resolved without calling their service. They are
@@ -56,7 +57,7 @@ Instead of IDs, --cause selects all messages of a failure group.`,
 	return cmd
 }
 
-func (a *app) discardGroup(ctx context.Context, c *client.Client, cause string, listed command.Listed) error {
+func (a *app) discardGroup(ctx context.Context, c *client.Client, cause string, listed listing.Listed) error {
 	all := client.DiscardedMessages{Items: []client.Discarded{}}
 	for q := (client.MessageQuery{Cause: cause, To: listed.Before(time.Time{})}); ; {
 		part, err := c.Discard(ctx, client.Discard{Query: &q})

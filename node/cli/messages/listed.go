@@ -9,12 +9,13 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/odb"
 )
 
-// requireListed is [command.Listed.Require] for messages, which may be on a node that has not responded.
-func requireListed(listed command.Listed, remains bool, coverage api.Coverage) error {
+// requireListed is [listing.Listed.Require] for messages, which may be on a node that has not responded.
+func requireListed(listed listing.Listed, remains bool, coverage api.Coverage) error {
 	conflict := listed.Require(remains)
 	if conflict != nil && len(coverage.Missing) > 0 {
 		nodes := screen.Clean(strings.Join(coverage.Missing, ", "))
@@ -24,7 +25,7 @@ func requireListed(listed command.Listed, remains bool, coverage api.Coverage) e
 }
 
 // stillUnresolved omits the messages that have been resent or discarded, if the command has --listed.
-func stillUnresolved(ctx context.Context, c *client.Client, listed command.Listed, given []string) ([]string, error) {
+func stillUnresolved(ctx context.Context, c *client.Client, listed listing.Listed, given []string) ([]string, error) {
 	if !listed.Given() {
 		return given, nil
 	}

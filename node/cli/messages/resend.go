@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/odb"
 )
@@ -16,7 +17,7 @@ import (
 func newResend(a *app) *cobra.Command {
 	var f filter
 	var in client.Resend
-	var listed command.Listed
+	var listed listing.Listed
 	then, yes, most := false, false, 0
 	cmd := &cobra.Command{
 		Use: "resend [ID…]", Short: "Resend messages, each with a new correlation ID",
@@ -111,7 +112,7 @@ func selects(q client.MessageQuery) bool {
 const together = 20
 
 // resend sends messages in small parts until all are sent, or so many as may be.
-func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, most int, listed command.Listed) error {
+func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, most int, listed listing.Listed) error {
 	all, ids := client.ResentMessages{Items: []client.Resent{}}, in.IDs
 	for {
 		if in.Query != nil {

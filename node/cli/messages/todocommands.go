@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire/todo"
 )
@@ -36,7 +36,7 @@ func (s suggestion) limitedTo(item todo.TodoItem) suggestion {
 	if item.AsOf.IsZero() { // a viewer's item
 		return s
 	}
-	return s.with(command.ListedFlag(item.AsOf)...)
+	return s.with(listing.Flag(item.AsOf)...)
 }
 
 // line returns the command as it is typed, with further flags.

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
@@ -116,7 +117,7 @@ type runAction struct {
 	cmd          *cobra.Command
 	state        string // that --all selects by default
 	all          bool
-	listed       command.Listed
+	listed       listing.Listed
 	filter       workflows.ListWorkflowRunsInput
 	version      int64
 	data, result string

@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/backup"
 )
@@ -90,7 +91,7 @@ func (a *app) showRun(s client.BackupSchedule) error {
 }
 
 func newBackupResume(a *app) *cobra.Command {
-	var listed command.Listed
+	var listed listing.Listed
 	cmd := &cobra.Command{
 		Use: "resume NAME", Short: "Resume a backup schedule after a restore",
 		Long: `A restore pauses every backup schedule, so that a test copy of a cluster cannot

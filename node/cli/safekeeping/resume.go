@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/pause"
@@ -37,7 +38,7 @@ schedule that has a pause of its own retains it.`,
 		Args: cobra.ArbitraryArgs, ValidArgsFunction: a.completePaused,
 	}
 	all := cmd.Flags().Bool("all", false, "resume everything and end the pause")
-	var listed command.Listed
+	var listed listing.Listed
 	listed.Register(cmd)
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 		if *all && len(given) > 0 {

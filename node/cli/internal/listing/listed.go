@@ -1,18 +1,21 @@
-package command
+// Package listing limits a command to the work that "signalbox todo" has listed.
+package listing
 
 import (
 	"errors"
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"signalbox.internal/node/cli/command"
 )
 
 // Listed is the flag --listed, with which "signalbox todo" limits a command to the work that it has listed.
 // Its zero value limits nothing.
 type Listed struct{ at time.Time }
 
-// ListedFlag returns the words that limit a command to what was listed at a time.
-func ListedFlag(at time.Time) []string {
+// Flag returns the words that limit a command to what was listed at a time.
+func Flag(at time.Time) []string {
 	roundedUp := at.Add(time.Millisecond - 1)
 	return []string{"--listed", roundedUp.UTC().Format("2006-01-02T15:04:05.000Z")}
 }
@@ -62,5 +65,5 @@ func (l *Listed) Require(remains bool) error {
 	if remains || !l.Given() {
 		return nil
 	}
-	return Failf(ExitConflict, "nothing that was listed still waits; another operator may have been first").Trying("signalbox todo")
+	return command.Failf(command.ExitConflict, "nothing that was listed still waits; another operator may have been first").Trying("signalbox todo")
 }
