@@ -156,7 +156,7 @@ async function renameAndDelete({ page, step, look, button, row, test, prod, open
     await test.rename('channel/audit', 'journal')
     await test.remove('channel/legacy')
     await open('cache/own')
-    await page.getByText(/^Not deleted: cache\/own/).waitFor()
+    await page.getByText(/^Not deleted: Cache own/).waitFor()
     assert.equal(await page.locator('[data-item]').count(), 0)
   })
   await step('a selected rename retains the ID, and a selected deletion names its backlog', async () => {

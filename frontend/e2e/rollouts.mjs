@@ -142,7 +142,7 @@ async function outage({ page, step, look, button, home, rig, desktop, test, nort
     await page.route(`**/clusters/${test.id}/v1/**`, (route) => route.abort())
     await button('Review and continue…').click()
     await item('cache/debug').getByText(/^Deselected or postponed for North.*South/).waitFor()
-    for (const text of ['Answer the conflicts of West.', 'No earlier wave runs these changes: cache/debug.']) await page.getByText(text).waitFor()
+    for (const text of ['Answer the conflicts of West.', 'No earlier wave runs these changes: Cache debug.']) await page.getByText(text).waitFor()
     await item('cache/debug').getByLabel('Decide next time').check()
     await page.route(`**/clusters/${west.id}/v1/history?*`, (route) => route.abort(), { times: 1 })
     await page.route(`**/clusters/${west.id}/v1/merge`, async (route) => {

@@ -44,7 +44,7 @@ export function Calls({ rollout, target: { calls = [], state, result, reason }, 
       {shown.filter((one) => !idle.includes(one)).map((one) => (isWork(one)
         ? <WorkCounts key={keyOf(one)} of={one} cluster={cluster?.id} />
         : <Counts key={keyOf(one)} of={one} since={rollout.created} messages={messages} />))}
-      {idle.length > 0 && <li className="quiet">{t('rollout.calls.none', { names: listed(idle.map(keyOf)) })}</li>}
+      {idle.length > 0 && <li className="quiet">{t('rollout.calls.none', { names: listed(idle.map(definitionLabel)) })}</li>}
       {reverted && <li>{t('rollout.resend')} {unresolved && <a href={unresolved}>{t('rollout.resend.open')}</a>}</li>}
       {reverted && failedWork && <li>{t('rollout.repair')}</li>}
     </ul>

@@ -66,7 +66,7 @@ it('asks about a deselected creation without listing its fields', () => {
   const target: RolloutTarget = { cluster: 'west', name: 'west', wave: 2, state: 'pending' }
   const plan = { ...emptyPlan(''), items: [creation, { ...creation, id: 'channel/new/service', field: 'service' }] }
   const [west] = crossCheck([{ id: 'west', name: 'west', target, cluster: { id: 'west' } as Cluster, answers: initialAnswers(), busy: false, excluded: false, plan }], [north, target])
-  expect(west?.plan).toMatchObject({ items: [{ action: 'conflict' }], warnings: ['No earlier wave runs these changes: channel/new.'] })
+  expect(west?.plan).toMatchObject({ items: [{ action: 'conflict' }], warnings: ['No earlier wave runs these changes: Channel new.'] })
   expect(choicesOf(creation, 'test', false)).toContainEqual(['keep', 'Do not create'])
 })
 

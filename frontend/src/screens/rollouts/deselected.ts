@@ -2,6 +2,7 @@
 import type { Merge, MergeItem, RolloutTarget } from '../../api/types'
 import { keyOf } from '../../shared/changes/groups'
 import { listed } from '../../shared/changes/RollBack'
+import { labelOfID } from '../../shared/ui/kinds'
 import { t } from '../../text'
 import type { Candidate } from './Review'
 import { type Answers, initialAnswers } from './review/answers'
@@ -60,7 +61,7 @@ export function crossCheck(entries: Entry[], targets: RolloutTarget[]): Entry[] 
     const isTested = (item: MergeItem) => earlier.length === 0 || earlier.some(({ runs, retained }) => runs && !retained.has(item.id) && !retained.has(keyOf(item)))
     const untested = entry.plan.items.filter((one) => one.action === 'copy' && one.cause !== 'site' && one.cause !== 'value' && !isTested(one))
     const ids = new Set(untested.map((one) => one.id))
-    const items = listed(untested.filter((one) => !(isNewField(one) && ids.has(keyOf(one)))).map((one) => one.id))
+    const items = listed(untested.filter((one) => !(isNewField(one) && ids.has(keyOf(one)))).map((one) => labelOfID(one.id)))
     const warnings = [...(untested.length > 0 ? [t('review.untested', { items })] : []), ...entry.plan.warnings ?? []]
     const blocking = earlier.filter(({ target, included }) => !included && blocks(target)).map(({ target }) => target.name)
     const errors = [...(blocking.length > 0 ? [{ code: 'earlier_wave', message: t('review.waveBlocked', { names: listed(blocking) }) }] : []), ...entry.plan.errors ?? []]

@@ -8,6 +8,7 @@ import { createRollout, deleteRollout } from '../../api/rollouts'
 import type { Merge, MergeRequest, Rollout, RolloutExport, RolloutSource } from '../../api/types'
 import { listed } from '../../shared/changes/RollBack'
 import { exportOf } from '../../shared/promotion/export'
+import { labelOfID } from '../../shared/ui/kinds'
 import { t } from '../../text'
 import { messageOf } from './progress'
 import { type Answers, mergeAnswers, parseInput } from './review/answers'
@@ -58,7 +59,7 @@ export interface Prepared {
 export async function planMerge(cluster: string, exported: RolloutExport, answers: Answers, signal: AbortSignal, unknown: string[] = []): Promise<Prepared> {
   const request = requestOf(exported, answers, unknown)
   const ignored = exported.request.select?.filter((key) => unknown.includes(key)) ?? []
-  const warnings = [...exported.warnings ?? [], ...(ignored.length > 0 ? [t('review.notDeleted', { names: listed(ignored) })] : [])]
+  const warnings = [...exported.warnings ?? [], ...(ignored.length > 0 ? [t('review.notDeleted', { names: listed(ignored.map(labelOfID)) })] : [])]
   // To the server, an empty selection means everything.
   if (request.select?.length === 0 || (request.source?.partial && !request.documents?.length)) return { plan: { ...emptyPlan(t('promotion.nothing')), warnings } }
   const plan = await api.planMerge(cluster, { body: request }, { signal })
