@@ -44,7 +44,7 @@ export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { clus
   const risky = verb === 'cancel' || verb === 'close' || (verb === 'retry' && mayHaveHappened(group?.step))
   return (
     <Confirm
-      {...(isDestructive(verb) && { cluster })} title={t(`workflows.action.${verb}`)} action={t(`workflows.submit.${verb}`, { n: targets.length })} dismiss={t('action.close')}
+      {...(isDestructive(verb) && { cluster })} title={t(`workflows.action.${verb}`)} action={t(`workflows.submit.${verb}`, { n: targets.length })} dismiss={t(verb === 'close' ? 'action.cancel' : 'action.close')}
       calm={!risky} ready={request !== undefined} busy={batch.running} onConfirm={() => request && batch.send({ request, outcomes: [] })} onClose={onClose}
       aside={request && <CopyCommand cluster={cluster} words={() => commandsOf(verb, request)} />}
     >
