@@ -109,7 +109,9 @@ export function setDraft(id: string, draft: Draft | undefined): void {
 /** Loads a stored draft, unless one is being edited. `opened` is the saved integration that it changes. */
 export function restoreDraft(id: string, opened?: IntegrationOpened): void {
   const stored = drafts.get(id)?.version ? undefined : readStored(id, opened)
-  if (stored) drafts.set(id, { ...newDraft(stored.model, []), ...stored, version: 1 })
+  if (!stored) return
+  const { model, ...rest } = stored
+  drafts.set(id, { ...newDraft(model, []), ...rest, version: 1 })
 }
 
 /** Applies a change by the user, which outdates the preview. */

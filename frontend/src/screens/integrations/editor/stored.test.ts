@@ -77,3 +77,11 @@ it('asks before closing if the store is full', () => {
   edit(newDraft(plain, []))
   expect(hasUnsaved()).toBe(true)
 })
+
+it('restores a model in which the server has omitted the empty steps', () => {
+  edit({ ...newDraft(plain, []), model: plain })
+  restart()
+  expect(listStored(cluster).map((one) => one.name)).toEqual(['orders'])
+  restoreDraft(id)
+  expect(getDraft(id)?.model).toEqual({ ...plain, steps: [] })
+})

@@ -11,7 +11,8 @@ export const withheld = '•••'
 
 const object = z.record(z.string(), z.unknown())
 const shape = z.nullable(z.object({
-  model: z.looseObject({ name: z.string(), source: object, steps: z.array(object), targets: z.array(object) }),
+  /** A model from the server has no empty lists. */
+  model: z.looseObject({ name: z.string(), source: object, steps: z.nullish(z.array(object)), targets: z.nullish(z.array(object)) }),
   definitions: z.array(z.object({ kind: z.string(), name: z.string(), spec: object })),
   renames: z.array(z.object({ from: z.string(), to: z.string() })),
   records: z.optional(z.object({ list: z.string() })),
