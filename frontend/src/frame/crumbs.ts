@@ -62,5 +62,6 @@ function definitionCrumbs(route: Route, kinds: readonly KindName[]): Crumb[] {
 /** The title of a list of definitions, which differs from that of the screen that represents the kind, such as Services. */
 export function listTitle(kind: KindName | string): string {
   const id = `d/${typeof kind === 'string' ? kind : kind.name}`
-  return entryOf(id) === id ? kindTitle(kind) : `${kindTitle(kind)}: ${t('shell.definitions')}`
+  const isDistinct = entryOf(id) === id || id === 'd/balancer'
+  return isDistinct ? kindTitle(kind) : `${kindTitle(kind)}: ${t('shell.definitions')}`
 }

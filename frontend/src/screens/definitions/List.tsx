@@ -6,7 +6,7 @@ import { may, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
 import { translated } from '../../shared/form/labels'
 import { type Field, fieldsOfKind } from '../../shared/form/model'
-import { DataTable } from '../../shared/list/DataTable'
+import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { useActions } from '../../shared/router/actions'
 import { go, href } from '../../shared/router/router'
 import { saveText } from '../../shared/ui/file'
@@ -27,6 +27,14 @@ const Settings = lazy(() => import('./Settings'))
 const none: Definition[] = []
 const id = (row: Definition) => row.name
 
+type Column = ShownColumn<Definition>
+
+/** Summaries follow the name. They displace the version and the time, which would not fit a small window. */
+function withSummaries(generic: Column[], summaries: Column[]): Column[] {
+  if (summaries.length === 0) return generic
+  return generic.map((one) => (['.version', '.updated'].includes(one.id) ? { ...one, standard: false } : one)).toSpliced(1, 0, ...summaries)
+}
+
 export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
   return hasDefaults(kind.name) ? <Suspense fallback={<Loading />}><Settings cluster={cluster} kind={kind} /></Suspense> : <List cluster={cluster} kind={kind} />
 }
@@ -37,7 +45,7 @@ function List({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
   const fields = useMemo(() => fieldsOfKind(kind), [kind])
   const generic = useColumns(cluster, kind, fields)
   const summaries = useCertificateColumns(cluster.id, kind.name === 'certificate' ? definitions.data ?? none : undefined)
-  const columns = useMemo(() => generic.toSpliced(1, 0, ...summaries), [generic, summaries])
+  const columns = useMemo(() => withSummaries(generic, summaries), [generic, summaries])
   const writes = may(cluster, writerOf(kind.name))
   const make = href(['c', cluster.id, 'new', kind.name])
   const add = writes && <Button component="a" href={make} data-new>{newKindText(kind)}</Button>
