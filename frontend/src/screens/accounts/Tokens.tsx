@@ -64,7 +64,7 @@ function columnsOfTokens(cluster: string, revoke: ((token: Token) => void) | und
   const columns: ShownColumn<Token>[] = [
     { id: 'account', title: t('column.account'), standard: true, width: 100, value: (row) => row.account },
     { id: 'role', title: t('account.role'), standard: true, width: 84, value: (row) => row.role, options: [...roles] },
-    { id: 'note', title: t('tokens.note'), standard: true, value: (row) => row.note, show: (row) => <>{row.note} {row.id === own && <span className="tag">{t('tokens.own')}</span>}</> },
+    { id: 'note', title: t('tokens.note'), standard: true, value: (row) => row.note, show: (row) => <span title={row.note}>{row.id === own && <span className="tag">{t('tokens.own')}</span>} {row.note}</span> },
     { id: 'expires', title: t('tokens.ends'), standard: true, width: 150, value: (row) => row.expires ?? '9999', show: (row) => (row.expires ? <span style={over(row) ? { color: 'var(--sb-down)' } : {}}>{over(row) ? t('tokens.over') : <At at={row.expires} />}</span> : t('access.never')) },
     { id: 'creator', title: t('tokens.creator'), standard: true, width: 120, value: (row) => row.created_by, show: (row) => <Creators cluster={cluster} token={row} /> },
     { id: 'used', title: t('tokens.lastUse'), standard: true, width: 96, value: (row) => row.last_used, show: (row) => row.last_used && <Ago at={row.last_used} /> },
