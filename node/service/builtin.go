@@ -149,7 +149,7 @@ func opLog(ctx context.Context, c *Call, args json.RawMessage) (any, error) {
 	if a.Level != "" && level.UnmarshalText([]byte(a.Level)) != nil {
 		return nil, Errorf(http.StatusInternalServerError, CodeArguments, "log: the level %q is not debug, info, warn or error", a.Level)
 	}
-	c.inv.log.LogAttrs(ctx, level, base.TextServiceLog, slog.String("service", c.Service), slog.String("cid", c.CID),
+	c.inv.log.LogAttrs(ctx, level, base.TextServiceLog, slog.String("service", c.Service), slog.String("cid", c.CID), //nolint:sloglint // a constant of another package
 		slog.String("message", a.Message), slog.Any("fields", a.Fields))
 	return nil, nil
 }

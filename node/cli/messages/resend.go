@@ -14,14 +14,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-func newResend(a *app) *cobra.Command {
-	var f filter
-	var in client.Resend
-	var listed listing.Listed
-	then, yes, most := false, false, 0
-	cmd := &cobra.Command{
-		Use: "resend [ID…]", Short: "Resend messages, each with a new correlation ID",
-		Long: `Calls each message's service again with the original input, one message at a
+const resendHelp = `Calls each message's service again with the original input, one message at a
 time and oldest first, and reports the outcomes. ID is a message ID, or a
 correlation ID to select all of its failed messages. Without IDs, the filter
 flags select the messages: unresolved failures, unless --outcome is set.
@@ -33,7 +26,16 @@ processed again with a warning; on a terminal, the command asks for confirmation
 first.
 
 Messages go to the current version of the service. With --then, they go to the
-version that originally processed them.`,
+version that originally processed them.`
+
+func newResend(a *app) *cobra.Command {
+	var f filter
+	var in client.Resend
+	var listed listing.Listed
+	then, yes, most := false, false, 0
+	cmd := &cobra.Command{
+		Use: "resend [ID…]", Short: "Resend messages, each with a new correlation ID",
+		Long: resendHelp,
 		Example: `  signalbox messages resend 1k2m3n4p5q6r-a1b2c3
   signalbox messages resend 7090d8db391b84d7739b33f3f84e143d
   signalbox messages resend --service orders.save --since 2h --dry-run

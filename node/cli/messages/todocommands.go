@@ -45,10 +45,11 @@ func (s suggestion) line(flags []string) string {
 	if slices.ContainsFunc(s.args, func(arg string) bool { return strings.HasPrefix(arg, "-") }) {
 		words = slices.Concat(s.flags, flags, []string{"--"}, s.args)
 	}
-	line := "signalbox " + s.name
+	quoted := []string{"signalbox", s.name}
 	for _, word := range words {
-		line += " " + screen.Quote(word)
+		quoted = append(quoted, screen.Quote(word))
 	}
+	line := strings.Join(quoted, " ")
 	if s.output != "" {
 		line += " > " + s.output
 	}

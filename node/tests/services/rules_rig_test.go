@@ -230,7 +230,7 @@ func (r *remoteSystem) serveModbus(t *testing.T) (port string) {
 			}
 			if request[7] != writeRegister { // a health check, to which any response will do
 				c.Write(append(request[:4:4], 0, 3, request[6], request[7]|0x80, 1))
-			} else if r.receive(fmt.Sprint(request[8:10])) {
+			} else if r.receive(fmt.Sprintf("%d", request[8:10])) {
 				c.Write(request)
 			} else {
 				return

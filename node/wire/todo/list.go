@@ -62,21 +62,21 @@ const (
 )
 
 // TodoList is what waits for a person in one cluster.
-type TodoList struct {
+type TodoList struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	Items      []TodoItem `json:"items" jsonschema:"at most 200: those with a deadline first, then the oldest"`
 	Omitted    int        `json:"omitted,omitempty" jsonschema:"number of further items"`
 	Incomplete []TodoGap  `json:"incomplete,omitempty" jsonschema:"what could not be read; unless it is absent, an empty list does not mean that nothing waits"`
 }
 
 // TodoGap says why items may be missing.
-type TodoGap struct {
+type TodoGap struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	Source string   `json:"source" jsonschema:"workflows, outcomes, messages, integrations, pauses or join_requests"`
 	Nodes  []string `json:"nodes,omitempty" jsonschema:"the nodes that did not respond"`
 	Detail string   `json:"detail"`
 }
 
 // TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due.
-type TodoItem struct {
+type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID      string    `json:"id" jsonschema:"the same in every list that has the item"`
 	Kind    string    `json:"kind" jsonschema:"approval, outcome, parked_run, failed_runs, rejected_records, changed_input, failed_messages, paused or join_request; later releases add others"`
 	Subject string    `json:"subject" jsonschema:"name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node"`
@@ -107,7 +107,7 @@ type TodoItem struct {
 }
 
 // TodoRun is a run of the item's workflow.
-type TodoRun struct {
+type TodoRun struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID      string    `json:"id"`
 	Version int64     `json:"version" jsonschema:"pass it to the action, which then fails if another operator was first"`
 	Since   time.Time `json:"since"`
@@ -119,7 +119,7 @@ type TodoRun struct {
 }
 
 // TodoRecord is a rejected record of the item's integration.
-type TodoRecord struct {
+type TodoRecord struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID     string `json:"id" jsonschema:"its message ID, with which it is read, corrected, resent and discarded"`
 	File   string `json:"file,omitempty"`
 	Line   int    `json:"line"`
@@ -129,14 +129,14 @@ type TodoRecord struct {
 }
 
 // TodoInput is an input that lacks expected fields.
-type TodoInput struct {
+type TodoInput struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID      string   `json:"id" jsonschema:"with which the editor opens it"`
 	File    string   `json:"file,omitempty"`
 	Missing []string `json:"missing"`
 }
 
 // TodoJoin is a request to join the cluster.
-type TodoJoin struct {
+type TodoJoin struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID      string `json:"id"`
 	Address string `json:"address" jsonschema:"from which the host asks"`
 	Code    string `json:"code" jsonschema:"the joining host must show the same"`

@@ -82,7 +82,7 @@ func (m *Runner) handle(ctx, accepting context.Context, d *connector.Delivery) b
 		return false
 	}
 	defer x.vacate()
-	defer x.withdrawExcept(nil)
+	defer x.withdrawExcept(nil) //nolint:contextcheck // the places must be released even if ctx has ended
 	return x.execute(ctx)
 }
 

@@ -80,7 +80,9 @@ func TestEarlySignalsAreBoundedAndExpire(t *testing.T) {
 		t.Errorf("got %s (%s), want a canceled run that cannot be rerun", early.State, early.Reason)
 	}
 	for i := range maxEarlyRuns + 1 {
-		m.early.read = m.early.read.Add(min(time.Duration(i), 1) * time.Minute) // retains the first count
+		if i > 0 {
+			m.early.read = m.early.read.Add(time.Minute) // retains the first count
+		}
 		if allowed, err := m.admitEarlyRun(t.Context(), "f"); err != nil || allowed != (i < maxEarlyRuns) {
 			t.Fatalf("run %d: got %t, %v", i, allowed, err)
 		}
