@@ -12,6 +12,7 @@ export default async function safety(kit) {
     return text
   }), 'text on the clipboard')
   const notice = (text) => page.locator('.notices .box', { hasText: text })
+  const closingAsks = () => page.evaluate(() => !window.dispatchEvent(new Event('beforeunload', { cancelable: true })))
   const make = (name, spec = { url: 'http://127.0.0.1:9/a' }) => api('definitions/outgoing', { method: 'POST', body: { name, spec } })
   const spec = async (name) => (await api(`definitions/outgoing/${name}`)).body.spec
   const edit = async () => {
@@ -136,13 +137,17 @@ export default async function safety(kit) {
     await page.locator('[data-pointer="/security"]').getByRole('button', { name: 'Add' }).click()
     await page.getByRole('button', { name: 'Create new: Credential' }).click()
     const dialog = page.getByRole('dialog', { name: 'New credential' })
+    await dialog.getByLabel('Name', { exact: true }).waitFor()
+    assert.equal(await closingAsks(), false)
     await dialog.getByLabel('Name', { exact: true }).fill('s.key')
+    await kit.until(closingAsks, 'closing asks about the input of the dialog')
     await dialog.locator('[data-input="/type"]').click()
     await page.getByRole('option', { name: 'API key' }).click()
     await dialog.getByRole('button', { name: /^Set: / }).click()
     await dialog.locator('[data-pointer="/key"] input[type=password]').fill('0123456789abcdef0123456789abcdef')
     await dialog.getByRole('button', { name: 'Save', exact: true }).click()
     await dialog.waitFor({ state: 'detached' })
+    await kit.until(async () => !await closingAsks(), 'closing no longer asks')
     assert.equal(await field('/path').inputValue(), '/s/channel')
     assert.equal(await field('/security/0').inputValue(), 's.key')
     await look('form-reference')

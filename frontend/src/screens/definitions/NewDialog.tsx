@@ -16,6 +16,8 @@ import { Dialog } from '../../shared/ui/Dialog'
 import { newKindText } from '../../shared/ui/kinds'
 import { notify } from '../../shared/ui/notice'
 import { Failed, Shown } from '../../shared/ui/states'
+import { useUnsaved } from '../../shared/ui/unsaved'
+import { same } from '../../shared/values/diff'
 import { t } from '../../text'
 import { TestResult, useConnectionTest } from './ConnectionTest'
 import { Draft } from './Editor'
@@ -55,6 +57,7 @@ function Form(props: Props): ReactNode {
   const fields = withTypes(useMemo(() => fieldsOfKind(kind), [kind]), types)
   const [edit, setEdit] = useState(() => start(props))
   const [ownName, setOwnName] = useState<string>()
+  useUnsaved(ownName !== undefined || !same(edit.spec, start(props).spec)) // the dialog has no draft
   const [faults, setFaults] = useState<Fault[]>([])
   const [typing, setTyping] = useState<Fault[]>([])
   const spec = prune(fields, edit.spec)
