@@ -13,7 +13,7 @@ import { Help } from './Help'
 import { withTitles } from './helpText'
 import { Input } from './Input'
 import { labelOf, selectedHelp } from './labels'
-import { isAdvanced, matching, type Placed, visibleFields } from './layout'
+import { isAdvanced, isRequired, matching, type Placed, visibleFields } from './layout'
 import { ListInput, MapInput } from './Lists'
 import { boundTo, type Field } from './model'
 import { isType, rowsOf } from './order'
@@ -121,11 +121,11 @@ function One(placed: Placed) {
       <div className="label">
         <label id={id + '-label'} htmlFor={composed ? undefined : id}>
           {field.title}
-          {field.required && <span aria-hidden style={{ color: 'var(--sb-down)' }}> *</span>}
+          {isRequired(placed) && <span aria-hidden style={{ color: 'var(--sb-down)' }}> *</span>}
           {changed && <span className="sr"> {t('form.changed')}</span>}
         </label>
         {!readOnly && changed && <button type="button" className="link" onClick={() => change(at, getAt(stored, at))}>{t('form.undo')}</button>}
-        {!readOnly && !changed && !isType(field) && value !== undefined && field.default !== undefined && (
+        {!readOnly && !changed && !isType(field) && value !== undefined && field.default !== undefined && !same(value, field.default) && (
           <button type="button" className="link" onClick={() => change(at, undefined)}>{t('form.default', { value: labelOf(field, brief(field.default)) })}</button>
         )}
         {field.type !== 'map' && <BindButton field={field} at={at} id={id} />}

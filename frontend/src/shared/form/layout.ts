@@ -39,6 +39,8 @@ export function isCustomized(spec: unknown, { field, at, inner }: Placed): boole
   return inner ? inner.some((one) => isCustomized(spec, one)) : !field.summarized && !isEmpty(value) && !same(value, field.default)
 }
 
+export const isRequired = ({ field, unusedWith }: Placed): boolean => field.required || (field.requiredIfUsed === true && !unusedWith)
+
 export const isAdvanced = ({ field, inner }: Placed): boolean => field.advanced === true || (inner !== undefined && inner.length > 0 && inner.every(isAdvanced))
 
 /** The visible fields of an object. `outer` has the enclosing objects, the nearest first. */

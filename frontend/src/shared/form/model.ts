@@ -33,6 +33,8 @@ export interface Field {
   /** The sibling whose row the field shares. */
   beside?: string
   required: boolean
+  /** Required unless another setting makes it unused. The form marks it, and only the server checks it. */
+  requiredIfUsed?: boolean
   multiline: boolean
   when?: { field: string; in: string[]; or?: string }
   advanced?: boolean
@@ -75,7 +77,11 @@ export function fieldsOfKind(kind: { name: string; schema: unknown }): Field[] {
   return fields.map((field) => ({ ...field, ...specialFields.get(`${kind.name}/${field.name}`) }))
 }
 
-const specialFields = new Map<string, Partial<Field>>([['backup/passphrase', { passphrase: true }], ['variable/value', { variableValue: true }]])
+const specialFields = new Map<string, Partial<Field>>([
+  ['backup/passphrase', { passphrase: true }],
+  ['outgoing/host', { requiredIfUsed: true }],
+  ['variable/value', { variableValue: true }],
+])
 
 function fieldOf(name: string, schema: Schema, required = false): Field {
   const type = typeOf(schema)

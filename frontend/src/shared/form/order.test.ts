@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { firstLine, withTitles } from './helpText'
 import { suitableTypes } from './labels'
-import { visibleFields } from './layout'
+import { isRequired, visibleFields } from './layout'
 import { type Field, fieldsOf, fieldsOfKind } from './model'
 import { rowsOf } from './order'
 
@@ -48,4 +48,12 @@ it.each([
 it('one line of help ends with a sentence', () => {
   const long = `A${'a'.repeat(120)}.`
   expect([firstLine(`One. Two. ${long} Three.`), firstLine(`${long} Two.`)]).toEqual(['One. Two.', long])
+})
+
+it('the host of a connection is marked as required unless it is unused', () => {
+  const host = { ...text, 'x-show': { field: 'driver', in: ['sqlite'], not: true } }
+  const level = { fields: fieldsOfKind({ name: 'outgoing', schema: { properties: { driver: text, host } } }), at: [] }
+  const marked = (driver: string) => visibleFields({ spec: { driver, host: 'db' }, stored: {}, faults: new Map() }, level).map(isRequired)
+  expect(marked('postgres')).toEqual([false, true])
+  expect(marked('sqlite')).toEqual([false, false])
 })

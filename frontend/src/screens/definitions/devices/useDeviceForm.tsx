@@ -104,5 +104,5 @@ function modbusForm(cluster: Cluster, { fields, form }: Shown, chosen: boolean, 
   const hidden = (serial ? networkFields : portFields).filter((pointer) => !isSet(pointer) && !hasFault(form, pathOf(pointer)))
   const changes = Object.fromEntries([...hidden, ...(showsFraming ? [] : ['/modbus/framing'])].map((pointer) => [pointer, null]))
   const inputs = { '/modbus/serial/node': followedBy(<SerialNode cluster={cluster} />), '/modbus/serial/device': followedBy(<SerialPorts cluster={cluster} />) }
-  return { fields: adapted(fields, changes), form: { ...form, inputs, after: { '/type': lines } } }
+  return { fields: adapted(fields, { '/host': { requiredIfUsed: !serial }, ...changes }), form: { ...form, inputs, after: { '/type': lines } } }
 }
