@@ -201,7 +201,7 @@ func (n *Node) newWorkflows() *workflow.Runner {
 		Marks:    n.store,
 		Outcomes: n.outcomes,
 		AdmitPatterns: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.WorkflowPatterns, "the run")
+			return n.features().RequireRetryable(ctx, feature.WorkflowPatterns, "the run")
 		},
 		AdmitRepair: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.WorkflowRepair, "the request")

@@ -55,6 +55,21 @@ func (g Gate) Require(ctx context.Context, capability, usedBy string) error {
 	return g.check(ctx, usage{capability: usedBy})
 }
 
+// RequireRetryable is like [Gate.Require], for work that is retried automatically. It returns an Unavailable
+// error while the features of a member are not known yet.
+func (g Gate) RequireRetryable(ctx context.Context, capability, usedBy string) error {
+	peers, err := g.peers(ctx)
+	if err != nil {
+		return fmt.Errorf("check which features the cluster supports: %w", err)
+	}
+	for _, p := range peers {
+		if why := p.pendingReason(); why != "" {
+			return odb.Errorf(odb.Unavailable, "check features", "", "%s %s", p.displayName, why)
+		}
+	}
+	return checkPeers(peers, usage{capability: usedBy})
+}
+
 // AdmitRole is like [Gate.Admit], for the role of an account or token.
 func (g Gate) AdmitRole(ctx context.Context, role odb.Role) error {
 	if role != odb.Support {
@@ -106,6 +121,11 @@ func (g Gate) check(ctx context.Context, used usage) error {
 	if err != nil {
 		return fmt.Errorf("check which features the cluster supports: %w", err)
 	}
+	return checkPeers(peers, used)
+}
+
+// checkPeers is [Gate.check] for peers that have already been read.
+func checkPeers(peers []peer, used usage) error {
 	var faults odb.Faults
 	for _, name := range used.names() {
 		var lacking []string

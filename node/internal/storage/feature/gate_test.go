@@ -188,6 +188,9 @@ func TestGate(t *testing.T) {
 		if odb.KindOf(err) != odb.Invalid || strings.Count(err.Error(), "node other") != 1 || !strings.Contains(err.Error(), "but node other "+why) {
 			t.Fatalf("got %v, want %q once", err, why)
 		}
+		if err := gate.RequireRetryable(ctx, WorkflowPatterns, "the run"); odb.KindOf(err) != odb.Unavailable {
+			t.Fatalf("work that is retried: got %v, want a temporary error", err)
+		}
 	}
 	expect("witness third")
 	must(gate.AdmitRole(ctx, odb.Operator))
