@@ -168,7 +168,8 @@ async function connection({ page, step, look, at, api, button, row, create }) {
       await look('connection-down')
       status = 200
       await button('Ping now').click()
-      await page.locator('.activity-state .quiet').filter({ hasText: /Reachable for .* Last error .* ago: .*status 503/ }).waitFor()
+      const recovered = page.locator('.activity-state .quiet').filter({ hasText: /Reachable for .* Last error .* ago: The server reports an error/ })
+      await recovered.getByTitle(/status 503/).waitFor()
       await page.locator('.activity-state').getByText('Healthy').waitFor()
       await look('connection-recovered')
     })
