@@ -9,6 +9,7 @@ import type { Cluster, FailureGroup, FailureGroups, Service } from '../../api/ty
 import { FilterBar } from '../../shared/list/FilterBar'
 import { NameField } from '../../shared/list/NameField'
 import { failedSourceAt, fixAt } from '../../shared/messages/fix'
+import { failuresUntil } from '../../shared/messages/listed'
 import { groupsAt, useFailureGroups } from '../../shared/messages/queries'
 import { involvesCode, remedyOf } from '../../shared/messages/remedy'
 import { failureText } from '../../shared/messages/words'
@@ -82,7 +83,7 @@ function Group({ todo, group, source, start }: GroupProps) {
   const remedy = remedyOf(todo.items, sample, cause)
   const fix = involvesCode(remedy) && fixAt(cluster, source, sample.place, cause)
   const onlyResend = remedy === 'resend' || (remedy === 'fix' && !fix)
-  const selection = { query: { cause }, total: count }
+  const selection = { query: failuresUntil(cause, group.last), total: count }
   return (
     <li className="failure-group">
       <a className="failure-count" href={messagesAt(cluster.id, { cause })} aria-label={t('failures.show', { n: count })}><strong>{number(count)}</strong>{t('failures.unit', { n: count })}</a>

@@ -111,3 +111,16 @@ it('reports why a discard was skipped', async () => {
   await until('node b did not answer')
   expect(posted).toEqual([{ ids: ['m1'] }])
 })
+
+it.each([['Discard', 'discarded'], ['Resend', 'waiting']])('%s of a group omits failures after the newest one shown', async (action, outcome) => {
+  const group = { cause: 'c1', pattern: '', count: 1, first: at, last: '2026-01-02T03:04:05.123456Z', sample: message }
+  const result = { items: [{ id: 'm1', outcome }], coverage }
+  const { posted, until, button } = await open('?view=groups', { 'messages/groups': { items: [group], total: 1, coverage }, [`messages/${action.toLowerCase()}`]: result })
+  await until(`${action}…`)
+  await act(async () => button(`${action}…`)?.click())
+  await eventually(() => act(async () => expect(button(action)?.disabled).toBe(false)))
+  result.items = [{ id: 'm1', outcome: 'skipped' }]
+  posted.length = 0
+  await act(async () => button(action)?.click())
+  await eventually(() => expect(posted).toMatchObject([{ query: { cause: 'c1', to: '2026-01-02T03:04:05.124Z' } }]))
+})

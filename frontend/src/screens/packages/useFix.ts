@@ -4,6 +4,7 @@ import { useMemo, useState } from 'react'
 import type { Cluster, FailureGroup, Trial } from '../../api/types'
 import type { Marker } from '../../shared/code/types'
 import { lineOf } from '../../shared/messages/fix'
+import { failuresUntil } from '../../shared/messages/listed'
 import { groupsAt, useFailureGroups } from '../../shared/messages/queries'
 import { newKey } from '../../shared/messages/sendAll'
 import { useResend } from '../../shared/messages/useResend'
@@ -31,7 +32,7 @@ export function useFix(cluster: Cluster, name: string, now: InForce | undefined,
   const resending = useResend(cluster)
   const resend = async () => {
     if (!group) return
-    const { items, error, stopped } = await resending.start({ query: { cause: group.cause }, key: newKey() }, group.count)
+    const { items, error, stopped } = await resending.start({ query: failuresUntil(group.cause, group.last), key: newKey() }, group.count)
     if (error !== undefined || stopped || items.length === 0 || items.some((one) => one.outcome !== 'done')) return
     notify(t('fix.resent', { n: items.length }))
     go(groupsAt(cluster.id, group.sample.service))

@@ -1,5 +1,6 @@
 // What a button of the to-do list opens. A task is a copy, so its dialog outlives the item.
 import type { Cluster, OnceRecord, TodoItem, TodoRun } from '../../api/types'
+import { failuresUntil } from '../messages/listed'
 import type { Verb } from '../outcomes/queries'
 import type { Draft } from '../workflows/actions'
 
@@ -9,9 +10,7 @@ export type Selection = { ids: string[]; skipResolved?: boolean } | { query: { c
 export function listedMessages({ messages, count, as_of: asOf }: Pick<TodoItem, 'messages' | 'count' | 'as_of'>, cause: string): Selection {
   // If the item names its messages, the others of the group wait for an unknown outcome.
   if (messages) return { ids: messages.map((one) => one.id), skipResolved: true }
-  // The end is exclusive, and Date drops fractions of a millisecond.
-  const to = asOf && new Date(Date.parse(asOf) + 1).toISOString()
-  return { query: { cause, ...(to && { to }) }, total: count }
+  return { query: failuresUntil(cause, asOf), total: count }
 }
 
 export type Task = { cluster: Cluster } & (
