@@ -1,7 +1,7 @@
 // Sends one real message through a channel. The credential stays in this component's state.
 import { Button, PasswordInput, Select, Textarea, TextInput } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
-import { type ReactNode, useState } from 'react'
+import { type ReactNode, useContext, useState } from 'react'
 import { useDropTarget } from '../../api/dropTarget'
 import type { Opened } from '../../api/files'
 import * as api from '../../api/operations'
@@ -14,6 +14,7 @@ import { CopyCommand } from '../ui/CopyCommand'
 import { Dialog } from '../ui/Dialog'
 import { pickFiles } from '../ui/file'
 import { Shown } from '../ui/states'
+import { KnownSecret } from './knownSecret'
 import { type Attachment, credentialHeader, encoded, isProduction, isTyped, maxMessage, ofFile, typeOf } from './message'
 import { type Destination, useDestination } from './queries'
 import { indented, Result, Unsent } from './Result'
@@ -39,9 +40,11 @@ export default function SendDialog(props: SendProps): ReactNode {
 function useMessage({ spec, input, security }: Destination, first: Attachment | undefined) {
   const { transport = 'http' } = spec
   const [example] = useState(() => requestOf(transport === 'http' ? spec : { method: 'POST', params: 'separate' }, input))
+  const known = useContext(KnownSecret)
+  const usable = security.some(({ name }) => name === known?.name) ? known : undefined
   const [fields, setFields] = useState({
     attachment: first, file: first?.name ?? '', path: example.path, text: indented(example.text),
-    type: (first && typeOf(first)) ?? example.type, security: security.find(isTyped)?.name ?? '', secret: '',
+    type: (first && typeOf(first)) ?? example.type, security: usable?.name ?? security.find(isTyped)?.name ?? '', secret: usable?.secret ?? '',
   })
   const set = (changed: Partial<typeof fields>) => setFields((now) => ({ ...now, ...changed }))
   const attach = ({ files: [file] }: Opened) => file && set({ attachment: ofFile(file), file: file.name, type: typeOf(ofFile(file)) ?? example.type })

@@ -8,6 +8,7 @@ import { NewApiKey } from '../../../shared/connections/apiKey'
 import { NextRuns } from '../../../shared/jobs/NextRuns'
 import { RecentMessages } from '../../../shared/messages/RecentMessages'
 import { href } from '../../../shared/router/router'
+import { KnownSecret } from '../../../shared/send/knownSecret'
 import { CopyCommand } from '../../../shared/ui/CopyCommand'
 import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Panel } from '../../../shared/ui/Panel'
@@ -23,7 +24,9 @@ export function Saved({ cluster, outcome, onRestart }: { cluster: Cluster; outco
   const summary = useIntegration(cluster.id, name).data
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => heading.current?.focus(), [])
-  const key = definitions.find((one) => one.kind === 'security')?.spec['key']
+  const security = definitions.find((one) => one.kind === 'security')
+  const key = security?.spec['key']
+  const known = security && typeof key === 'string' ? { name: security.name, secret: key } : undefined
   return (
     <div className="page">
       <PageHeader title={t(saved.inactive.length === 0 ? 'guide.ready' : 'builder.inactive', { name })} titleRef={heading}>
@@ -32,9 +35,11 @@ export function Saved({ cluster, outcome, onRestart }: { cluster: Cluster; outco
         <Button component="a" href={href(['c', cluster.id, 'integrations', name])}>{t('builder.open')}</Button>
       </PageHeader>
       {saved.inactive.map((problem) => <div key={problem} className="box warn" role="alert">{problem}</div>)}
-      {typeof key === 'string' && <NewApiKey value={key} />}
-      {summary && <TryIt cluster={cluster} of={summary} sample={sample} />}
-      <Usage cluster={cluster} outcome={outcome} />
+      {known && <NewApiKey value={known.secret} />}
+      <KnownSecret value={known}>
+        {summary && <TryIt cluster={cluster} of={summary} sample={sample} />}
+        <Usage cluster={cluster} outcome={outcome} />
+      </KnownSecret>
       <RecentMessages cluster={cluster} filter={{ service: saved.service }} />
     </div>
   )
