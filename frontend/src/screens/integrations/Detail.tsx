@@ -14,7 +14,7 @@ import { In } from '../../shared/ui/time'
 import { number, t, time } from '../../text'
 import { IntegrationHeader } from './Actions'
 import { FailedInputs } from './FailedInputs'
-import { countNames, Mark, typeText } from './marks'
+import { countNames, IntegrationMark, typeText } from './marks'
 import { editorAt, useActivity, useIntegration } from './queries'
 import { Rejected } from './Rejected'
 import { Runs } from './Runs'
@@ -92,7 +92,7 @@ function Facts({ cluster, of }: Props) {
     <dl className="facts">
       <dt>{t('integrations.state')}</dt>
       <dd>
-        <Mark state={of.state} /> {of.paused_by && of.paused_since && t('integrations.pausedBy', { name: of.paused_by, time: time(of.paused_since) })}{' '}
+        <IntegrationMark of={of} /> {of.paused_by && of.paused_since && t('integrations.pausedBy', { name: of.paused_by, time: time(of.paused_since) })}{' '}
         {of.state === 'disabled' ? t('integrations.disabled') : <Explained cause={of.cause} text={of.reason} />}
       </dd>
       {of.next && <><dt>{t('integrations.next')}</dt><dd><In at={of.next} /></dd></>}

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react'
 import type { IntegrationCounts, IntegrationEndpoint } from '../../api/types'
 import { number, optionalText, t } from '../../text'
 
-export { Mark } from '../../shared/records/Mark'
+export { IntegrationMark, Mark } from '../../shared/records/Mark'
 
 export const countNames = ['read', 'written', 'skipped', 'rejected'] as const
 

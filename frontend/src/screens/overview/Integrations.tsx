@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import * as api from '../../api/operations'
 import type { Cluster, IntegrationSummary, List } from '../../api/types'
-import { Mark } from '../../shared/records/Mark'
+import { IntegrationMark } from '../../shared/records/Mark'
 import { href } from '../../shared/router/router'
 import { Panel } from '../../shared/ui/Panel'
 import { Ago } from '../../shared/ui/time'
@@ -31,13 +31,13 @@ export default function Integrations({ cluster }: { cluster: Cluster }): ReactNo
           </tr>
         </thead>
         <tbody>
-          {items.slice(0, shownRows).map(({ name, state, last, total, unresolved }) => (
+          {items.slice(0, shownRows).map(({ name, last, total, ...condition }) => (
             <tr key={name}>
               <td><a href={href(['c', cluster.id, 'integrations', name])}>{name}</a></td>
-              <td><Mark state={state} /></td>
+              <td><IntegrationMark of={condition} /></td>
               <td><Ago at={last?.started} /></td>
               <td className="right">{number(total.written)}</td>
-              <td className="right">{number(unresolved)}</td>
+              <td className="right">{number(condition.unresolved)}</td>
             </tr>
           ))}
         </tbody>

@@ -1,0 +1,14 @@
+import { renderToStaticMarkup } from 'react-dom/server'
+import { expect, it } from 'vitest'
+import { IntegrationMark } from './Mark'
+
+it.each([
+  [{}, 'Healthy'],
+  [{ missing: ['amount'] }, 'Critical'],
+  [{ failed: 1 }, 'Critical'],
+  [{ unresolved: 2 }, 'Warning'],
+  [{ model_error: 'no source' }, 'Warning'],
+  [{ state: 'paused', missing: ['amount'] }, 'Paused'],
+])('an integration with %o is %s', (problems, word) => {
+  expect(renderToStaticMarkup(<IntegrationMark of={{ state: 'active', unresolved: 0, ...problems }} />)).toContain(`>${word}<`)
+})
