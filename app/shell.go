@@ -96,6 +96,7 @@ func (s *shell) routes(r chi.Router) {
 		{post, "/api/shell/browse", s.browse},
 		{post, "/api/shell/copy", s.copy},
 		{post, "/api/shell/resized", s.resized},
+		{post, "/api/shell/waiting-rollouts/{id}", s.announceRollout},
 		{post, "/api/shell/fault", s.fault},
 	} {
 		r.Method(rt.method, rt.path, s.app.handle(rt.handle))

@@ -1,7 +1,9 @@
 // The rollouts that this page is running. A run continues while the user opens other screens.
 import type { QueryClient } from '@tanstack/react-query'
+import { shellInfo } from '../../api/files'
+import { call } from '../../api/http'
 import { currentRuns, publishRuns } from '../../api/rolloutRuns'
-import { rolloutsKey, saveRollout } from '../../api/rollouts'
+import { isUnfinished, rolloutsKey, saveRollout } from '../../api/rollouts'
 import type { Rollout } from '../../api/types'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { t } from '../../text'
@@ -38,7 +40,13 @@ export function startRun(rollout: Rollout, queries: QueryClient, work: (progress
   void work(progress, pause.signal).then(report, notifyFailure).finally(() => {
     publishRuns(new Map([...currentRuns()].filter(([id]) => id !== rollout.id)))
     void queries.invalidateQueries({ queryKey: rolloutsKey })
+    if (!pause.signal.aborted && isUnfinished(progress.rollout)) void announceWaiting(rollout.id)
   })
+}
+
+/** Has the desktop window send a notification. If that fails, To do still lists the rollout. */
+async function announceWaiting(id: string): Promise<void> {
+  if (await shellInfo()) await call(`shell/waiting-rollouts/${id}`, { method: 'POST' }).catch(() => undefined)
 }
 
 /** Stores the rollout as it is given, accepts the results of the listed clusters, and runs its waves. */
