@@ -117,6 +117,7 @@ async function hotfix({ page, step, look, at, on, button, test, prod, item, open
     await prod.patch('outgoing/archive', { timeout: '9s', enabled: false })
     await showsSourceDiff(await compare('service/orders.accept'), 'one')
     await page.getByRole('row', { name: /archive.*Conflict/ }).waitFor()
+    assert.ok(await page.getByRole('grid').evaluate((grid) => grid.offsetWidth <= grid.parentElement.clientWidth), 'the table fits the window')
     await look('promotion-compare')
     await open('channel/orders')
     assert.deepEqual(await page.locator('.review h3').allTextContents(), ['Conflicts', 'Risks', 'Integrations and code', 'Other changes', 'Retained (2)'])

@@ -15,6 +15,7 @@ import { KeyringStrip } from './KeyringStrip'
 import { useKeys } from './keys'
 import { KeySheet } from './KeySheet'
 import { LockStrip } from './LockStrip'
+import { Main } from './Main'
 import { Navigation, useLastCluster } from './Navigation'
 import { Palette } from './Palette'
 import { PauseStrip } from './PauseStrip'
@@ -22,7 +23,6 @@ import { addressOf, kindKeys, places } from './places'
 import { QuorumStrip } from './QuorumStrip'
 import { ClusterAgain, PageAgain } from './Reconnect'
 import { type Overlay, TopBar } from './TopBar'
-import { Boundary } from './window/Boundary'
 import { AppNotice } from './window/Notice'
 import { Window } from './window/Window'
 
@@ -61,7 +61,7 @@ export function Shell({ clusters, cluster, route, children }: Props) {
         <div className="strips"><AppNotice /><PageAgain /><LockStrip /><KeyringStrip />{cluster && <PauseStrip cluster={cluster} />}{cluster && <Connection cluster={cluster} />}{cluster && <QuorumStrip cluster={cluster} />}</div>
       </header>
       <Navigation clusters={clusters} cluster={last} route={route} />
-      <main className="main" id="main" tabIndex={-1}><Boundary at={route.path.join('/')}>{children}</Boundary></main>
+      <Main path={route.path.join('/')}>{children}</Main>
       {open === 'help' && <KeySheet onClose={() => setOpen(undefined)} />}
       {(open === 'palette' || open === 'switcher') && <Palette clusters={clusters} cluster={cluster} last={last} only={open === 'switcher' ? 'clusters' : undefined} onClose={() => setOpen(undefined)} />}
       <Window clusters={clusters} cluster={cluster} onOpen={setOpen} />

@@ -160,8 +160,8 @@ function columnsOf(rows: Row[], a: string, b: string, outcomes: Outcomes | undef
     { id: 'outcome', title: t('rollout.promotion'), standard: true, value: (row) => outcomes && outcomeOf(row, outcomes), width: 110 },
     { id: 'places', title: t('drift.places'), align: 'right', value: (row) => (row.is === 'differs' ? row.diff.length : undefined), width: 90 },
     { id: 'sealed', title: t('drift.sealed'), align: 'right', value: (row) => row.secrets || undefined, width: 110 },
-    { id: 'a', title: t('drift.changed', { name: a }), standard: true, value: (row) => row.a?.updated, width: 130, show: (row) => (row.a ? <Ago at={row.a.updated} /> : '') },
-    { id: 'b', title: t('drift.changed', { name: b }), standard: true, value: (row) => row.b?.updated, width: 130, show: (row) => (row.b ? <Ago at={row.b.updated} /> : '') },
+    { id: 'a', title: t('drift.changed', { name: a }), value: (row) => row.a?.updated, width: 130, show: (row) => (row.a ? <Ago at={row.a.updated} /> : '') },
+    { id: 'b', title: t('drift.changed', { name: b }), value: (row) => row.b?.updated, width: 130, show: (row) => (row.b ? <Ago at={row.b.updated} /> : '') },
   ]
 }
 
