@@ -25,7 +25,7 @@ func mailNotifierWarnings(name string, spec json.RawMessage, after configuration
 	case outgoing.Type != "smtp":
 		return warnAt("/connection", fmt.Sprintf("notifier %s: the connection %s has type %s, so no mail can be sent; use a connection of type smtp", name, notifier.Connection, cmp.Or(outgoing.Type, "http")))
 	case notifier.From == "" && outgoing.SMTP.From == "":
-		return warnAt("/from", fmt.Sprintf("notifier %s has no sender, so no mail can be sent; set its from field, or smtp.from of the connection %s", name, notifier.Connection))
+		return warnAt("/from", fmt.Sprintf("notifier %s has no sender, so no mail can be sent; set the sender in the notifier or in its connection %s", name, notifier.Connection))
 	}
 	return nil
 }
