@@ -45,7 +45,9 @@ export default async function backups({ page, step, look, at, api, button, field
   await step('a failure shows its cause, and the overview leads to it', async () => {
     await vault({ enabled: false })
     await schedule.getByRole('button', { name: 'Back up now' }).click()
-    await schedule.getByText(/The last backup failed\. the outgoing connection "e2e-vault" is disabled/).waitFor()
+    await schedule.getByText(/The last backup failed\. The connection e2e-vault is disabled/).waitFor()
+    await schedule.getByText('Details', { exact: true }).click()
+    await schedule.getByText('the outgoing connection "e2e-vault" is disabled').waitFor()
     await look('backups-failed')
     await at('/')
     // Findings that earlier areas left can push this one into the collapsed part of the list.

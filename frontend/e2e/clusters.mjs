@@ -229,7 +229,7 @@ async function compare(kit, main, other) {
     await page.getByRole('row', { name: /drift\.same.*identical/ }).waitFor()
     await page.getByRole('button', { name: /identical$/ }).click()
     await page.getByRole('link', { name: 'drift.partner' }).click()
-    await page.getByRole('region', { name: 'outgoing/drift.partner' }).getByText('prod-erp').waitFor()
+    await page.getByRole('region', { name: 'Connection drift.partner' }).getByText('prod-erp').waitFor()
     await look('compare')
     await kit.choose('Show CLI command')
     await page.getByText(/signalbox export .*\| signalbox plan -f -/).waitFor()

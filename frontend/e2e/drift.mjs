@@ -39,8 +39,8 @@ async function hotfix({ page, step, look, button, ...kit }, { test, plant, cell,
     await button('1 changed locally').click()
     await cell(test).waitFor({ state: 'detached' })
     await cell(plant).click()
-    await page.locator('.change', { hasText: /package\/orders.*rounding erroradmin.*'one'.*'hotfix'/s }).waitFor()
-    await kit.row(/timeout default 45s .*admin/).waitFor()
+    await page.locator('.change', { hasText: /Package orders.*rounding erroradmin.*'one'.*'hotfix'/s }).waitFor()
+    await kit.row(/Timeout default 45s .*admin/).waitFor()
     await look('drift')
   })
   await step('a viewer of the source gets the export command', async () => {
@@ -62,7 +62,7 @@ async function hotfix({ page, step, look, button, ...kit }, { test, plant, cell,
     await test.patch('service/orders.accept', { max_in_flight: 7 })
     await test.rename('channel/orders', 'shop')
     await plant.patch('channel/orders', { description: 'hotfix' })
-    await kit.row(/description default hotfix/).waitFor()
+    await kit.row(/Description default hotfix/).waitFor()
     await page.getByRole('link', { name: 'Promote back to Staging…' }).click()
     await button('Replace all values').click()
     // The answers survive a switch of the language.
@@ -107,7 +107,7 @@ async function revert(kit, { test, plant, promote }) {
     assert.equal((await plant.order()).version, 'broken')
     await kit.look('drift-revert')
     await confirm.click()
-    await page.getByRole('row', { name: /timeout 45s 50s/ }).waitFor()
+    await page.getByRole('row', { name: /Timeout 45s 50s/ }).waitFor()
     await kit.until(async () => (await plant.order()).version === 'hotfix', 'the previous code runs')
     await kit.look('drift-console')
   }).finally(() => {

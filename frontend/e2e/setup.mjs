@@ -150,7 +150,7 @@ async function restore(kit, startHost, { first, second }) {
     await banner.getByRole('link').click()
     await row.getByRole('button', { name: 'Purge' }).waitFor()
     await look('resume')
-    await button('Resume channel/orders').click()
+    await button('Resume Channel orders').click()
     await page.getByText('1 stored message will be delivered.').waitFor()
     await confirm()
     await row.getByText('resumed').waitFor()

@@ -116,7 +116,7 @@ async function changeValue({ choose, page, step, at, dialog, field, save, api, f
     await field('/value').fill(second.url)
     await look('variable-form')
     await save(async () => {
-      await dialog.getByRole('row', { name: `Connection v.erp: url ${first.url} ${second.url}` }).waitFor()
+      await dialog.getByRole('row', { name: `Connection v.erp: URL ${first.url} ${second.url}` }).waitFor()
       await look('variable-review')
     })
     assert.equal((await api('definitions/outgoing/v.erp')).body.resolved.url, second.url)
@@ -126,7 +126,7 @@ async function changeValue({ choose, page, step, at, dialog, field, save, api, f
     await page.locator('.definition-facts').getByText(second.url).waitFor()
     await page.locator('.definition-facts').getByRole('link', { name: 'v_network' }).waitFor()
     await at('/d/outgoing/v.erp?tab=history')
-    await row(`url ${first.url} ${second.url}`).waitFor()
+    await row(`URL ${first.url} ${second.url}`).waitFor()
   })
   await step('a variable in use cannot be deleted', async () => {
     await at('/d/variable/v_erp_url')

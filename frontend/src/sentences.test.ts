@@ -9,6 +9,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'shared/activity/example.ts': 'an example in the description of a schema',
   'shared/changes/documents.ts': 'the file, document and line at the start of a validation error',
   'shared/form/helpParts.ts': 'the format of help tags',
+  'shared/ui/readable.ts': 'a command line in a sentence that is displayed',
 }
 
 const comparedText = /(?:\.(?:includes|startsWith|endsWith|indexOf|split|replace|replaceAll)\(|[=!]== |\bcase )(['`])((?:(?!\1).)*)\1/g

@@ -19,9 +19,10 @@ import { CodeEditor } from '../../shared/code/CodeEditor'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { pickFiles } from '../../shared/ui/file'
-import { definitionLabel } from '../../shared/ui/kinds'
+import { definitionLabel, labelOfID } from '../../shared/ui/kinds'
 import { notifyFailure } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
+import { readable } from '../../shared/ui/readable'
 import { Blank, Failed, Loading } from '../../shared/ui/states'
 import { useUnsaved } from '../../shared/ui/unsaved'
 import { t } from '../../text'
@@ -153,7 +154,7 @@ function Faults({ found, onOpen }: { found: Place[]; onOpen: (at: At) => void })
         {found.slice(0, 100).map((one, i) => (
           <li key={i}>
             {one.path && <button type="button" className="link" onClick={() => onOpen({ path: one.path ?? '', ...(one.line !== undefined && { at: { line: one.line, column: one.column ?? 1 } }) })}>{one.path}{one.line !== undefined && `:${one.line}`}</button>}{' '}
-            {one.document !== undefined && <span className="quiet">{t('apply.document', { n: one.document })}{one.key && ` (${one.key})`}</span>} {one.pointer && <code>{one.pointer}</code>} {one.message}
+            {one.document !== undefined && <span className="quiet">{t('apply.document', { n: one.document })}{one.key && ` (${labelOfID(one.key)})`}</span>} {one.pointer && <code>{one.pointer}</code>} {one.message}
           </li>
         ))}
       </ul>
@@ -191,7 +192,7 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
       {applied && plan.changes.length === 0 && (
         <div className="box good" role="status">
           <strong>{t('apply.done', { revision: applied.revision })}</strong> {applied.running ? t('apply.running') : t('apply.notYet')}
-          {applied.problems?.map((one) => <div key={keyOf(one)} className="bad">{t('apply.problem', { name: definitionLabel(one), why: one.reason })}</div>)}
+          {applied.problems?.map((one) => <div key={keyOf(one)} className="bad">{t('apply.problem', { name: definitionLabel(one), why: readable(one.reason) })}</div>)}
         </div>
       )}
       {plan.warnings?.map((warning) => <div key={warning} className="box warn" role="status">{warning}</div>)}

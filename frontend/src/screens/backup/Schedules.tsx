@@ -1,11 +1,13 @@
 // The backup schedules, each with its state, its actions and its stored files.
 import { Button, Loader } from '@mantine/core'
 import { useState } from 'react'
+import { useConnections } from '../../api/queries'
 import { may } from '../../api/role'
-import type { BackupSchedule, Cluster } from '../../api/types'
+import { type BackupSchedule, CauseCode, type Cluster } from '../../api/types'
 import { ResumeSchedule } from '../../shared/backups/ResumeSchedule'
 import { useFindingsOf } from '../../shared/health/useHealth'
 import { href } from '../../shared/router/router'
+import { causeText, Explained, Original } from '../../shared/ui/Cause'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { newKindText } from '../../shared/ui/kinds'
 import { Panel } from '../../shared/ui/Panel'
@@ -51,7 +53,7 @@ function Schedule({ cluster, schedule }: Props) {
         <CopyCommand cluster={cluster} words={['backup', paused ? 'resume' : 'run', name]} />
       </div>
       {run.isError && <Failed error={run.error} />}
-      <Problems schedule={schedule} />
+      <Problems cluster={cluster} schedule={schedule} />
       {isLocal && <div className="box warn"><strong>{t('health.title.backup_local', { name })}.</strong> {t('health.advice.backup_local')}</div>}
       <Facts cluster={cluster} schedule={schedule} />
       <StoredFiles cluster={cluster} schedule={schedule} />
@@ -59,13 +61,30 @@ function Schedule({ cluster, schedule }: Props) {
   )
 }
 
-function Problems({ schedule: { paused, error, test, last } }: Pick<Props, 'schedule'>) {
+function Problems({ cluster, schedule: { connection, paused, error, test, last } }: Props) {
   return (
     <>
       {paused && <div className="box warn">{t('schedules.paused.help')}</div>}
-      {error && <div className="box bad"><strong>{t('schedules.failed')}</strong> {error}</div>}
-      {test?.error && <div className={test.skipped ? 'box warn' : 'box bad'}><strong>{t(test.skipped ? 'schedules.test.skipped' : 'schedules.test.failed')}</strong> {test.error}</div>}
-      {last?.warning && <div className="box warn"><strong>{t('schedules.warning')}</strong> {last.warning}</div>}
+      {error && <div className="box bad"><strong>{t('schedules.failed')}</strong> <Advice cluster={cluster} connection={connection} error={error} /></div>}
+      {test?.error && (
+        <div className={test.skipped ? 'box warn' : 'box bad'}>
+          <Explained cause={{ code: test.skipped ? CauseCode.RestoreTestNoRoom : CauseCode.RestoreTestFailed }} text={test.error} />
+        </div>
+      )}
+      {last?.warning && <div className="box warn"><Explained cause={{ code: CauseCode.BackupWarning }} text={last.warning} /></div>}
+    </>
+  )
+}
+
+/** A failed run stores only text, so the advice follows the current state of the schedule's connection. */
+function Advice({ cluster, connection, error }: { cluster: Cluster; connection: string; error: string }) {
+  const current = useConnections(cluster.id).data?.find((one) => one.name === connection)
+  const cause = current?.state === 'down' ? causeText(current.cause) : undefined
+  return (
+    <>
+      {current?.enabled === false ? t('schedules.connectionDisabled', { name: connection }) : cause ?? t('schedules.failed.help')}
+      <div><a href={href(['c', cluster.id, 'd', 'outgoing', connection])}>{t('cause.openConnection', { name: connection })}</a></div>
+      <Original text={error} />
     </>
   )
 }

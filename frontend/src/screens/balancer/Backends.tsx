@@ -6,6 +6,7 @@ import { Acts, actsOf, type Wanted } from '../../shared/nodes/Acts'
 import { nodePath } from '../../shared/nodes/node'
 import { rotationText } from '../../shared/nodes/rotation'
 import { href } from '../../shared/router/router'
+import { ServerText } from '../../shared/ui/Cause'
 import { most, Rest } from '../../shared/ui/Rest'
 import { StateBadge, StatusBadge } from '../../shared/ui/Status'
 import { Ago, For } from '../../shared/ui/time'
@@ -42,7 +43,7 @@ export function Backends({ cluster, list, nodes, ask }: Props) {
           {list.slice(0, most).map((one) => (
             <Fragment key={one.name}>
               <Row cluster={cluster} of={one} node={nodes.find((node) => node.name === one.name)} acting={acting} ask={ask} />
-              {one.why && <tr className="reason"><td colSpan={acting ? 11 : 10} className="small warn-text">{one.why}</td></tr>}
+              {one.why && <tr className="reason"><td colSpan={acting ? 11 : 10} className="small warn-text"><ServerText text={one.why} /></td></tr>}
             </Fragment>
           ))}
         </tbody>

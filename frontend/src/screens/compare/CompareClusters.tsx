@@ -11,10 +11,12 @@ import type { Cluster, Kind, State } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import { SourceChanges } from '../../shared/changes/SourceChanges'
 import { fieldsOfKind } from '../../shared/form/model'
+import { pointerTitle, useFields } from '../../shared/form/titles'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { FilterBar } from '../../shared/list/FilterBar'
 import { go, href, replace, type Route } from '../../shared/router/router'
-import { kindName } from '../../shared/ui/kinds'
+import { definitionLabel, kindName } from '../../shared/ui/kinds'
+import { problemText } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -146,7 +148,7 @@ function Compared({ a, b, left, right, schemas, only, to }: StatesProps & { sche
         {...(writes && { selected: (picked: Row[]) => picked.length > 0 && <><Button onClick={() => copy(picked)}>{t('drift.copy', { n: picked.length, name: names.b })}</Button><Button variant="default" component="a" href={rollOut(picked)}>{t('rollout.start')}</Button></> })}
       />
       {!writes && <p className="quiet small">{b.revision !== undefined ? t('drift.old') : t('drift.mayNot', { name: names.b })}</p>}
-      {error && <p className="quiet small">{t('review.noPreview', { why: error.message })}</p>}
+      {error && <p className="quiet small">{t('review.noPreview', { why: problemText(error) })}</p>}
     </>
   )
 }
@@ -175,9 +177,10 @@ interface DetailProps {
 
 function Detail({ row, a, b, onClose, onCopy }: DetailProps) {
   const fields = row.diff.filter((one) => row.kind !== 'service' || one.pointer !== '/hash')
+  const schema = useFields(a.id, row.kind)
   const link = (cluster: Cluster): ReactNode => <a href={href(['c', cluster.id, 'd', row.kind, row.name])}>{t('drift.open', { name: cluster.name })}</a>
   return (
-    <section className="box drift-detail" aria-label={row.key}>
+    <section className="box drift-detail" aria-label={definitionLabel(row)}>
       <div className="row wrap">
         <span className="grow cut"><span className="quiet">{kindName(row.kind)}</span> <strong>{row.name}</strong></span>
         {row.a && link(a)} {row.b && link(b)}
@@ -185,7 +188,7 @@ function Detail({ row, a, b, onClose, onCopy }: DetailProps) {
         <button type="button" className="link" aria-label={t('action.close')} onClick={onClose}>✕</button>
       </div>
       {row.secrets > 0 && <p className="quiet small">{t('drift.sealed.help', { n: row.secrets })}</p>}
-      {row.kind === 'variable' && row.is === 'same' && a.id !== b.id ? <p className="quiet">{t('drift.variable')}</p> : (fields.length > 0 || row.is === 'same') && <DiffTable changes={fields} heads={[b.name, a.name]} />}
+      {row.kind === 'variable' && row.is === 'same' && a.id !== b.id ? <p className="quiet">{t('drift.variable')}</p> : (fields.length > 0 || row.is === 'same') && <DiffTable changes={fields} title={(pointer) => pointerTitle(schema, pointer)} heads={[b.name, a.name]} />}
       <SourceChanges cluster={b.id} codeFrom={a.id} changes={[row]} />
     </section>
   )

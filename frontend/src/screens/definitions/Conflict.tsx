@@ -4,6 +4,8 @@ import { useState } from 'react'
 import type { Cluster, Definition } from '../../api/types'
 import { DiffTable, show } from '../../shared/changes/Diff'
 import { TakeSide } from '../../shared/changes/TakeSide'
+import type { Field } from '../../shared/form/model'
+import { pointerTitle } from '../../shared/form/titles'
 import { Dialog } from '../../shared/ui/Dialog'
 import { decide, merge } from '../../shared/values/diff'
 import { t } from '../../text'
@@ -11,6 +13,7 @@ import { ChangedBy } from './Writer'
 
 interface Props {
   cluster: Cluster
+  fields: Field[]
   base: unknown
   mine: unknown
   theirs: Definition
@@ -18,21 +21,21 @@ interface Props {
   onClose: () => void
 }
 
-export function Conflict({ cluster, base, mine, theirs, onMerged, onClose }: Props) {
+export function Conflict({ cluster, fields, base, mine, theirs, onMerged, onClose }: Props) {
   const result = merge(base, theirs.spec, mine)
   const [choices, setChoices] = useState<ReadonlyMap<string, boolean>>(new Map())
   return (
     <Dialog onClose={onClose} title={t('conflict.title')} size="xl">
       <p>{t('conflict.what', { version: theirs.version })} <ChangedBy cluster={cluster} definition={theirs} />. {t('conflict.safe')}</p>
       <h2>{t('conflict.theirs')}</h2>
-      <DiffTable changes={result.theirs} heads={[t('conflict.base'), t('conflict.now')]} />
+      <DiffTable changes={result.theirs} title={(pointer) => pointerTitle(fields, pointer)} heads={[t('conflict.base'), t('conflict.now')]} />
       <h2>{t('conflict.mine')}</h2>
-      <DiffTable changes={result.mine} heads={[t('conflict.base'), t('conflict.draft')]} />
+      <DiffTable changes={result.mine} title={(pointer) => pointerTitle(fields, pointer)} heads={[t('conflict.base'), t('conflict.draft')]} />
       {result.conflicts.length > 0 && <h2>{t('conflict.both', { n: result.conflicts.length })}</h2>}
       {result.conflicts.map((conflict) => (
         <div className="box warn" key={conflict.pointer}>
           <div className="row wrap">
-            <code className="grow">{conflict.pointer.slice(1) || '/'}</code>
+            <strong className="grow">{pointerTitle(fields, conflict.pointer) || '/'}</strong>
             <TakeSide place={conflict.pointer} mine={choices.get(conflict.pointer) === true} onMine={(mine) => setChoices(new Map(choices).set(conflict.pointer, mine))} />
           </div>
           <pre style={{ margin: 'var(--sb-2) 0 0', whiteSpace: 'pre-wrap' }}>

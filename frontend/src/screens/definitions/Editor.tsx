@@ -8,6 +8,7 @@ import { Warnings } from '../../shared/changes/Warnings'
 import { withTcpPreset } from '../../shared/connections/tcpPreset'
 import { type Fault, place, shownPointers } from '../../shared/form/check'
 import { type FormContext, FormParts } from '../../shared/form/context'
+import { FaultText } from '../../shared/form/FaultText'
 import { Fields } from '../../shared/form/Fields'
 import { isType } from '../../shared/form/order'
 import { useActions } from '../../shared/router/actions'
@@ -60,7 +61,7 @@ export function Editor({ view = 'form', ...subject }: Props) {
     }}>
       {edit.restored && <div className="box warn small row"><span className="grow">{t('draft.restored')} <Ago at={edit.restored} />. {t('draft.noSecrets')}</span><Button variant="default" onClick={discard}>{t('action.discard')}</Button></div>}
       {stored && behind && dirty && <div className="box warn row" role="status"><span className="grow">{t('conflict.meanwhile')} <ChangedBy cluster={cluster} definition={stored} />.</span><Button variant="default" onClick={() => setStep('conflict')}>{t('conflict.look')}</Button></div>}
-      {placed.rest.length > 0 && <div className="box bad" role="alert">{placed.rest.map((fault) => <div key={fault.pointer + fault.message}><code>{fault.pointer}</code> {fault.message}</div>)}</div>}
+      {placed.rest.length > 0 && <div className="box bad" role="alert">{placed.rest.map((fault) => <div key={fault.pointer + fault.message}><FaultText fields={fields} of={fault} /></div>)}</div>}
       <Warnings of={warned.rest.map((one) => one.message)} />
       {edit.broken && view === 'form' && <div className="box warn small" role="status">{t('yaml.broken')}</div>}
       <Draft {...subject} view={view} edit={edit} setEdit={setEdit} onName={(name) => setEdit((now) => ({ ...now, name }))} spec={spec} faults={faults} at={placed.at} warnings={warnings} warningsAt={warned.at} writes={writes} onFaults={setTyping} onSave={() => { if (writes && dirty) review() }}>
@@ -80,7 +81,7 @@ export function Editor({ view = 'form', ...subject }: Props) {
           wanted={{ kind: kind.name, name: edit.name.trim(), spec, version: edit.version, reason: '' }} onSave={(reason) => write.mutate(reason)} onFaults={showFaults} onClose={leaveReview}
         />
       )}
-      {step === 'conflict' && theirs && <Conflict cluster={cluster} base={edit.base} mine={spec} theirs={theirs} onClose={close} onMerged={(merged) => merge(theirs, merged)} />}
+      {step === 'conflict' && theirs && <Conflict cluster={cluster} fields={fields} base={edit.base} mine={spec} theirs={theirs} onClose={close} onMerged={(merged) => merge(theirs, merged)} />}
     </div>
   )
 }

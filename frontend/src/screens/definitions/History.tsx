@@ -9,9 +9,11 @@ import { DiffTable } from '../../shared/changes/Diff'
 import { SourceChanges } from '../../shared/changes/SourceChanges'
 import { withShortHashes } from '../../shared/changes/versions'
 import type { Field } from '../../shared/form/model'
+import { pointerTitle } from '../../shared/form/titles'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
+import { useReadableChanges } from './certificates/summaries'
 import { Review } from './Review'
 import { save } from './save'
 import { offerUndo } from './undo'
@@ -52,7 +54,7 @@ export function DefinitionHistory({ cluster, kind, fields, definition }: Props) 
           {items.length === 0 && <Blank title={t('history.empty')} />}
           {fetchOlder.isError && <Failed error={fetchOlder.error} />}
           {items.map((revision, i) => (
-            <Entry key={revision.revision} revision={revision} open={i === 0}>
+            <Entry key={revision.revision} cluster={cluster} fields={fields} revision={revision} open={i === 0}>
               <SourceChanges cluster={cluster.id} changes={revision.changes} open={i === 0 ? 1 : 0} />
               {i > 0 && may(cluster, writerOf(kind.name)) && (
                 <Button mt="sm" variant="default" loading={fetchOlder.isPending && fetchOlder.variables === revision.revision} onClick={() => { write.reset(); fetchOlder.mutate(revision.revision) }}>
@@ -75,7 +77,7 @@ export function DefinitionHistory({ cluster, kind, fields, definition }: Props) 
   )
 }
 
-function Entry({ revision, open, children }: { revision: Revision; open: boolean; children: ReactNode }) {
+function Entry({ cluster, fields, revision, open, children }: Pick<Props, 'cluster' | 'fields'> & { revision: Revision; open: boolean; children: ReactNode }) {
   return (
     <details className="entry" open={open}>
       <summary>
@@ -89,11 +91,15 @@ function Entry({ revision, open, children }: { revision: Revision; open: boolean
         {revision.changes.map((change) => (
           <div key={change.version + change.op}>
             {change.old_name && <p>{t('history.renamed', { from: change.old_name, to: change.name })}</p>}
-            <DiffTable changes={withShortHashes(change)} />
+            <ReadableDiff cluster={cluster} fields={fields} changes={withShortHashes(change)} />
           </div>
         ))}
         {children}
       </div>
     </details>
   )
+}
+
+function ReadableDiff({ cluster, fields, changes }: Pick<Props, 'cluster' | 'fields'> & { changes: ReturnType<typeof withShortHashes> }) {
+  return <DiffTable changes={useReadableChanges(cluster.id, changes)} title={(pointer) => pointerTitle(fields, pointer)} />
 }

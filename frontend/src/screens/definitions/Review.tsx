@@ -4,12 +4,15 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
 import { getAt, pointerOf } from '../../api/pointer'
+import { useKinds } from '../../api/queries'
 import type { Cluster, Definition, Plan } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import { Warnings } from '../../shared/changes/Warnings'
 import type { Fault } from '../../shared/form/check'
+import { FaultText } from '../../shared/form/FaultText'
 import type { Field } from '../../shared/form/model'
 import { secretPaths } from '../../shared/form/secrets'
+import { fieldsIn, pointerTitle } from '../../shared/form/titles'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { definitionLabel } from '../../shared/ui/kinds'
@@ -65,8 +68,8 @@ export function Review(props: Props) {
           if (!refused && !busy) onSave(reason || because)
         }}
       >
-        <DiffTable changes={readable} secrets={secrets} />
-        {users.length > 0 && <UserChanges users={users} />}
+        <DiffTable changes={readable} secrets={secrets} title={(pointer) => pointerTitle(fields, pointer)} />
+        {users.length > 0 && <UserChanges cluster={cluster} users={users} />}
         <div style={{ marginTop: 'var(--sb-3)' }} role="status">
           {plan.isPending && <span className="quiet">{t('save.checking')}</span>}
           {plan.isSuccess && warnings.length === 0 && <span style={{ color: 'var(--sb-up)' }}>{t('save.checked')}</span>}
@@ -76,7 +79,7 @@ export function Review(props: Props) {
         {faults.length > 0 && (
           <div className="box bad" role="alert">
             <strong>{t('save.faults', { n: faults.length })}</strong>
-            <ul>{faults.map((fault) => <li key={fault.pointer + fault.message}><code>{fault.pointer}</code> {fault.message}</li>)}</ul>
+            <ul>{faults.map((fault) => <li key={fault.pointer + fault.message}><FaultText fields={fields} of={fault} /></li>)}</ul>
             <Button variant="default" onClick={() => onFaults(faults)}>{t('save.mend')}</Button>
           </div>
         )}
@@ -104,12 +107,13 @@ function titleAt(fields: readonly Field[], pointer = ''): string | undefined {
 const maxUsers = 20
 
 /** What a variable's new value changes in the definitions that use it. */
-function UserChanges({ users }: { users: Plan['changes'] }) {
-  const changes = users.slice(0, maxUsers).flatMap(({ kind, name, diff: fields }) => fields.map((one) => ({ ...one, pointer: `/${definitionLabel({ kind, name })}: ${one.pointer.slice(1)}` })))
+function UserChanges({ cluster, users }: { cluster: Cluster; users: Plan['changes'] }) {
+  const kinds = useKinds(cluster.id).data
+  const changes = users.slice(0, maxUsers).flatMap(({ kind, name, diff: fields }) => fields.map((one) => ({ ...one, pointer: `/${definitionLabel({ kind, name })}: ${pointerTitle(fieldsIn(kinds, kind), one.pointer)}` })))
   return (
     <>
       <p><strong>{t('variables.alsoChanges', { n: users.length })}</strong></p>
-      <DiffTable changes={changes} />
+      <DiffTable changes={changes} title={(label) => label.slice(1)} />
       {users.length > maxUsers && <p className="quiet">{t('bulk.more', { n: users.length - maxUsers })}</p>}
     </>
   )

@@ -6,8 +6,10 @@ import type { Attribution, Cluster, DriftItem } from '../../api/types'
 import { SourceDiff } from '../../shared/changes/SourceChanges'
 import { ShortValue } from '../../shared/changes/ShortValue'
 import type { ChangedObject } from '../../shared/drift/drift'
+import { pathTitle, useFields } from '../../shared/form/titles'
 import { useSource } from '../../shared/packages/queries'
 import { href } from '../../shared/router/router'
+import { kindName } from '../../shared/ui/kinds'
 import { Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -34,7 +36,7 @@ export function LocalChange({ cluster, items, open: initially }: { cluster: Clus
     <details className="entry change" data-op={op} open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
         <span className="op">{t(`op.${op}`)}</span>
-        <span className="grow cut"><span className="quiet">{first.kind}/</span><strong>{first.name}</strong></span>
+        <span className="grow cut"><span className="quiet">{kindName(first.kind)} </span><strong>{first.name}</strong></span>
         <span className="quiet small cut">{[...new Set(items.flatMap((item) => item.changed?.actor ?? []))].join(', ')}</span>
       </summary>
       {open && (
@@ -52,13 +54,14 @@ function Value({ of }: { of: unknown }) {
   return of === undefined ? <span className="quiet">{t('promoted.default')}</span> : <ShortValue value={of} />
 }
 
-function Fields({ cluster, items }: { cluster: Cluster; items: DriftItem[] }) {
+function Fields({ cluster, items }: { cluster: Cluster; items: ChangedObject }) {
+  const fields = useFields(cluster.id, items[0].kind)
   return (
     <table className="plain">
       <thead><tr><th>{t('promoted.field')}</th><th>{t('promoted.value')}</th><th>{t('promoted.current')}</th><th>{t('promoted.author')}</th></tr></thead>
       <tbody>
         {items.map((item) => (
-          <tr key={item.field}><td>{item.field}</td><td><Value of={item.promoted} /></td><td><Value of={item.current} /></td><td><Author cluster={cluster} of={item.changed} /></td></tr>
+          <tr key={item.field}><td>{pathTitle(fields, item.field?.split('.') ?? [])}</td><td><Value of={item.promoted} /></td><td><Value of={item.current} /></td><td><Author cluster={cluster} of={item.changed} /></td></tr>
         ))}
       </tbody>
     </table>

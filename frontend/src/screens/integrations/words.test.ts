@@ -8,5 +8,5 @@ it('shows common schedules in words', () => {
 })
 
 it('names the controls of the keys in a reason', () => {
-  expect(withLabels('"if_exists": set source.records or source.request.allow_partial')).toBe('"if_exists": set source.records (List of records) or source.request.allow_partial (Accept an incomplete list)')
+  expect(withLabels('"if_exists": set source.records or source.request.allow_partial')).toBe('"if_exists": set “List of records” or “Accept an incomplete list”')
 })

@@ -8,6 +8,7 @@ import type { Certificate, Cluster, ConfiguredCertificate, Rotation, SecretPlace
 import { objectAt } from '../../shared/health/action'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { href, replace, type Route } from '../../shared/router/router'
+import { Original, ServerText } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -62,7 +63,7 @@ function Certificates({ cluster }: { cluster: Cluster }) {
               <thead><tr><th>{t('column.node')}</th><th>{t('keys.port')}</th><th>{t('keys.end')}</th><th>{t('keys.renewal')}</th><th>{t('keys.serial')}</th></tr></thead>
               <tbody>
                 {nodes.flatMap((node) => [
-                  node.error && <tr key={node.node + '!'}><td>{node.node}</td><td colSpan={4} className="bad">{node.error}</td></tr>,
+                  node.error && <tr key={node.node + '!'}><td>{node.node}</td><td colSpan={4} className="bad">{t('status.unreachable')}<Original text={node.error} /></td></tr>,
                   node.control && <tr key={node.node + 'c'}><td>{node.node}</td><td>{t('keys.control')}</td><td><End of={node.control} renews={node.renews} /></td><td>{node.renews && t('keys.renews', { span: span(Math.max(0, Date.parse(node.renews) - Date.now()) / 1000) })}</td><td><code title={(node.control.hosts ?? []).join(', ')}>{node.control.serial}</code></td></tr>,
                   ...(node.serves ?? (node.traffic ? [node.traffic] : [])).map((one) => (
                     <tr key={node.node + one.sha256}><td>{node.node}</td><td>{t('keys.traffic')}: {(one.hosts ?? []).join(', ')}</td><td><End of={one} /></td><td>{t('keys.yours')}{one.source && <>: <code>{one.source}</code></>}</td><td><code>{one.serial}</code></td></tr>
@@ -228,7 +229,7 @@ function Rotate({ cluster, onClose }: { cluster: Cluster; onClose: () => void })
     <Confirm cluster={cluster} title={t('sealing.go')} action={t('sealing.go')} busy={act.isPending || (now?.finished ?? false)} onConfirm={() => { stopped.current = false; act.mutate() }} onClose={() => { stopped.current = true; onClose() }}>
       <p>{t('sealing.confirm')}</p>
       {now && <div role="status"><progress max={Math.max(now.total, 1)} value={now.done} aria-label={t('sealing.go')} style={{ width: '100%' }} /> {t('sealing.progress', { done: number(now.done), n: now.total })}</div>}
-      {now && now.failed.length > 0 && <div className="box bad" role="alert"><strong>{t('sealing.failed', { n: now.failed.length })}</strong><ul>{now.failed.map((one) => <li key={one.kind + one.name}>{definitionLabel(one)}: {one.reason}</li>)}</ul></div>}
+      {now && now.failed.length > 0 && <div className="box bad" role="alert"><strong>{t('sealing.failed', { n: now.failed.length })}</strong><ul>{now.failed.map((one) => <li key={one.kind + one.name}>{definitionLabel(one)}: <ServerText text={one.reason} /></li>)}</ul></div>}
       {act.isError && <Failed error={act.error} />}
     </Confirm>
   )

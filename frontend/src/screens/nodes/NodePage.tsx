@@ -12,12 +12,14 @@ import { useFindingsOf } from '../../shared/health/useHealth'
 import { actsOf, actText, Drains, useActs } from '../../shared/nodes/Acts'
 import { answers, nodePath, stateOf } from '../../shared/nodes/node'
 import { ProblemName } from '../../shared/nodes/ProblemName'
+import { ProblemReason } from '../../shared/nodes/ProblemReason'
 import { rotationOf } from '../../shared/nodes/rotation'
 import { workStatus } from '../../shared/nodes/runningWork'
 import { WorkList } from '../../shared/nodes/Work'
 import { useActions } from '../../shared/router/actions'
 import { messagesAt } from '../../shared/router/behind'
 import { go, href } from '../../shared/router/router'
+import { ServerText } from '../../shared/ui/Cause'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { FailedCount } from '../../shared/ui/FailedCount'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -108,7 +110,7 @@ function Facts({ detail, nodes, revision }: { detail: NodeDetail; nodes: readonl
     <section>
       <h2>{t('node.facts')}</h2>
       <dl className="facts">
-        {fact(t('column.state'), <>{node.state === 'up' ? t('objects.reachable') : <StateBadge state={stateOf(node)} />} <For at={node.since} />{node.why && <div className="small">{node.why}</div>}</>)}
+        {fact(t('column.state'), <>{node.state === 'up' ? t('objects.reachable') : <StateBadge state={stateOf(node)} />} <For at={node.since} />{node.why && <div className="small"><ServerText text={node.why} /></div>}</>)}
         {!node.local && fact(t('node.heard'), <Ago at={node.heard} />)}
         {fact(t('node.rotation'), <><span className={'rotation ' + node.rotation}>{rotationOf(node)}</span> · {node.ready ? t('node.ready') : t('node.notReady')}</>)}
         {fact(t('node.weight'), number(node.weight))}
@@ -172,7 +174,7 @@ function Problems({ cluster, detail }: { cluster: Cluster; detail: NodeDetail })
         : (
           <><table className="diff">
             <thead><tr><th style={{ width: '30%' }}>{t('column.name')}</th><th>{t('overview.why')}</th></tr></thead>
-            <tbody>{detail.problems.slice(0, most).map((one) => <tr key={one.kind + one.name}><td><ProblemName cluster={cluster} of={one} /></td><td className="old">{one.reason}</td></tr>)}</tbody>
+            <tbody>{detail.problems.slice(0, most).map((one) => <tr key={one.kind + one.name}><td><ProblemName cluster={cluster} of={one} /></td><td className="old prose"><ProblemReason cluster={cluster} of={one} /></td></tr>)}</tbody>
           </table><Rest all={detail.problems.length} /></>
         )}
     </section>

@@ -1,6 +1,7 @@
 // The nodes of the cluster: picture and table, and the pages below them.
 import { Button, Tabs } from '@mantine/core'
 import { lazy, useCallback, useRef } from 'react'
+import { ProblemReason } from '../../shared/nodes/ProblemReason'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { StatusBadge } from '../../shared/ui/Status'
 import { over, useRestart, useTopology } from './queries'
@@ -107,7 +108,7 @@ function Problems({ cluster, problems }: { cluster: Cluster; problems: NodeProbl
           {all.slice(0, most).map((one) => (
             <tr key={one.kind + one.name + one.reason}>
               <td><ProblemName cluster={cluster} of={one} /></td>
-              <td className="old">{one.reason}</td>
+              <td className="old prose"><ProblemReason cluster={cluster} of={one} /></td>
               <td>{one.nodes.map((name, i) => <span key={name}>{i > 0 && ', '}<a href={href(nodePath(cluster.id, name))}>{name}</a></span>)}</td>
             </tr>
           ))}

@@ -7,7 +7,7 @@ import type { Cluster, OnceRecord } from '../../api/types'
 import { FilterBar } from '../../shared/list/FilterBar'
 import { runAt } from '../../shared/router/behind'
 import { Cid } from '../../shared/ui/Cid'
-import { causeText } from '../../shared/ui/Cause'
+import { causeText, ServerText } from '../../shared/ui/Cause'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { StatusBadge } from '../../shared/ui/Status'
@@ -65,7 +65,7 @@ function Row({ cluster, record, onDecide }: { cluster: Cluster; record: OnceReco
       <td>
         {run ? <>{t('workflows.event.step', { name: record.step ?? '' })}<div className="quiet small">{record.workflow} · {record.run}</div></> : <code>{operation(record)}</code>}
         <Withheld record={record} />
-        {record.warning && <div className="warn-text">{causeText(record.cause) ?? record.warning}</div>}
+        {record.warning && <div className="warn-text">{causeText(record.cause) ?? <ServerText text={record.warning} />}</div>}
       </td>
       <td><Box w="max-content" maw={200}>{record.service ?? '–'}</Box></td>
       <td><Box w="max-content" maw={160}>{record.connection ?? '–'}</Box></td>

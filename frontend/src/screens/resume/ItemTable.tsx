@@ -7,7 +7,7 @@ import type { Cluster, PausedItem, Subscription } from '../../api/types'
 import { targetOf } from '../../shared/activity/summary'
 import { PurgeDialog } from '../../shared/messages/PurgeDialog'
 import { href } from '../../shared/router/router'
-import { kindName } from '../../shared/ui/kinds'
+import { kindName, labelOfID } from '../../shared/ui/kinds'
 import { StatusBadge } from '../../shared/ui/Status'
 import { plainSpec } from '../../shared/values/binding'
 import { number, span, t } from '../../text'
@@ -54,7 +54,7 @@ function Row({ cluster, item, onResume, onPurge }: { cluster: Cluster; item: Pau
       <td className="right">{backlog && number(backlog.dead_letters)}</td>
       <td className="right">
         {isAdmin && messages > 0 && <Button size="compact-xs" variant="default" onClick={onPurge}>{t('queues.purge')}</Button>}{' '}
-        {isAdmin && paused && <Button size="compact-xs" variant="default" aria-label={t('resume.named', { name: keyOf(item) })} onClick={onResume}>{t('resume.action')}</Button>}
+        {isAdmin && paused && <Button size="compact-xs" variant="default" aria-label={t('resume.named', { name: labelOfID(keyOf(item)) })} onClick={onResume}>{t('resume.action')}</Button>}
       </td>
     </tr>
   )

@@ -4,6 +4,7 @@ import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import type { Applied, Cluster, Merge, Rollout, RolloutTarget } from '../../api/types'
 import { isConflict, rollBack } from '../../shared/changes/queries'
+import { definitionLabel } from '../../shared/ui/kinds'
 import { t } from '../../text'
 import type { Prepared } from './merge'
 import { isUnavailable, Postponed, type Progress } from './progress'
@@ -53,7 +54,7 @@ export const promotionStep = (to: Cluster, digest: string, prepare: (signal: Abo
   const revision = merged.changes.length > 0 ? merged.revision : earlier
   const [problem] = merged.problems ?? []
   await progress.set(to.id, { revision, changed: true, result: problem && 'failed', ...(revision === undefined && { before: undefined }) })
-  if (problem) throw new Error(`${problem.kind}/${problem.name}: ${problem.reason}`)
+  if (problem) throw new Error(`${definitionLabel(problem)}: ${problem.reason}`)
 }
 
 export interface RollbackPlan extends Applied {

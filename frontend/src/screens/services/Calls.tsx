@@ -1,6 +1,7 @@
 // Who calls a service and what it calls, as the code and the definitions in force name it.
 import type { Caller, Calls, Cluster, Service, ServiceCall } from '../../api/types'
 import { href } from '../../shared/router/router'
+import { kindName } from '../../shared/ui/kinds'
 import { Shown } from '../../shared/ui/states'
 import { t, texts } from '../../text'
 import { useCalls } from './queries'
@@ -26,7 +27,7 @@ function Incoming({ cluster, calls: { used, callers } }: { cluster: Cluster; cal
       <h2 id="calls-in">{t('calls.in')}</h2>
       {used.length + callers.length === 0 && <p className="quiet">{t('calls.nobody')}</p>}
       <ul className="uses">
-        {used.map((one) => <li key={one.kind + one.name + one.pointer}><span className="tag">{one.kind}</span><a href={href(['c', cluster.id, 'd', one.kind, one.name])}>{one.name}</a></li>)}
+        {used.map((one) => <li key={one.kind + one.name + one.pointer}><span className="tag">{kindName(one.kind)}</span><a href={href(['c', cluster.id, 'd', one.kind, one.name])}>{one.name}</a></li>)}
         {grouped(callers, (one) => one.service).map(([name, places]) => (
           <li key={name}><span className="tag">service</span><a href={href(['c', cluster.id, 'services', name])}>{name}</a><Places cluster={cluster} service={name} places={places} /></li>
         ))}

@@ -9,6 +9,7 @@ import { mappingFile } from '../../shared/packages/files'
 import { useSource } from '../../shared/packages/queries'
 import { runsAt } from '../../shared/router/behind'
 import { href, replace, type Route, useRoute } from '../../shared/router/router'
+import { ServerText } from '../../shared/ui/Cause'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -42,7 +43,7 @@ function One({ cluster, service }: { cluster: Cluster; service: Service }) {
   return (
     <>
       <Head cluster={cluster} service={service} position={{ file: query.file, line: query.line, cause: failed?.cause }} />
-      {service.problem && <div className="box bad" role="alert">{service.problem}</div>}
+      {service.problem && <div className="box bad" role="alert"><ServerText text={service.problem} /></div>}
       <Tabs value={tab} keepMounted={false} onChange={(next) => replace(href(['c', cluster.id, 'services', service.name], { tab: next ?? undefined }))}>
         <Tabs.List mb="md">
           <Tabs.Tab value="activity">{t('service.overview')}</Tabs.Tab>

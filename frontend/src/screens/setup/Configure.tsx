@@ -9,6 +9,7 @@ import { TypedName, useTypedName } from '../../shared/ui/TypedName'
 import { bytes, t } from '../../text'
 import { InitFields, JoinFields, RestoreFields } from './ActionFields'
 import { HostFields } from './HostFields'
+import { withSettingLabels } from './labels'
 import { actions, commandOf, isComplete, joins, needsRoot, type Plan, settingsOf } from './plan'
 import { useHostProgress, useSetUp } from './queries'
 import { Result } from './Result'
@@ -49,7 +50,7 @@ export function Configure({ link, host, clusters, via, preset, onBack, onAnother
         <TypedName of={typed} />
       </fieldset>
       {host.root_command && needsRoot(settingsOf(plan, host)) && <div className="box warn" style={{ margin: 0 }}><p>{t('setup.root.later')}</p><ShellLine line={host.root_command} /></div>}
-      {setUp.isError && <div ref={reveal}><Failed error={setUp.error} /></div>}
+      {setUp.isError && <div ref={reveal}><Failed error={setUp.error} reword={withSettingLabels} /></div>}
       {setUp.isPending && <Running link={link} forwarded={!!via} plan={plan} uploaded={uploaded} />}
       <div className="row">
         <Button type="submit" loading={setUp.isPending} disabled={!ready}>{t(`setup.go.${plan.action}`)}</Button>

@@ -7,6 +7,7 @@ import { confirmed, may } from '../../api/role'
 import type { Cluster, UpgradeBinary, UpgradeMember } from '../../api/types'
 import { interruptField } from '../../shared/nodes/runningWork'
 import { InterruptChoice, UnknownWork } from '../../shared/nodes/Work'
+import { ServerText } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -56,7 +57,7 @@ function Members({ members }: { members: UpgradeMember[] }) {
           {members.toSorted((a, b) => a.name.localeCompare(b.name)).map((member) => (
             <tr key={member.id}>
               <td><MemberName of={member} /></td><td>{member.version || '–'}</td><td>{member.platform || '–'}</td>
-              <td>{member.obstacle ? <span className="bad">{member.obstacle}</span> : t('upgrade.possible')}</td>
+              <td>{member.obstacle ? <div className="bad"><ServerText text={member.obstacle} /></div> : t('upgrade.possible')}</td>
             </tr>
           ))}
         </tbody>

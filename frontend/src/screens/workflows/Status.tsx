@@ -1,9 +1,9 @@
 // What a run waits for or why it has stopped, with the buttons that continue it.
 import { Button } from '@mantine/core'
 import type { Cluster, WorkflowEvent, WorkflowRunDetail } from '../../api/types'
-import { errorText } from '../../shared/messages/words'
 import { runAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
+import { Original, ServerText } from '../../shared/ui/Cause'
 import { copyText } from '../../shared/ui/copy'
 import { At, In } from '../../shared/ui/time'
 import { lookOf } from '../../shared/workflows/responses'
@@ -11,6 +11,7 @@ import { optionalText, t } from '../../text'
 import type { Intent } from '../../shared/workflows/ActionDialog'
 import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered, retryingStep } from '../../shared/workflows/actions'
 import { reasonLabel, spaced, stateLabel, stepLabel } from '../../shared/workflows/labels'
+import { RunError } from './RunError'
 import { Value } from './Timeline'
 
 interface Props {
@@ -24,8 +25,8 @@ export function Status(props: Props) {
   return (
     <div className="run-status">
       {overdue && <div className="box warn" role="status"><strong>{stateLabel('overdue')}</strong><p>{t('workflows.overdue.help')}</p><Act {...props} preset={{ verb: 'retry' }} /></div>}
-      {warning && <div className="box warn" role="status">{warning}</div>}
-      {error && <div className="box"><strong>{undoing ? t('workflows.undoing') : stateLabel(state)}</strong><p>{errorText(error.message)}</p></div>}
+      {warning && <div className="box warn" role="status"><ServerText text={warning} /></div>}
+      {error && <div className="box"><strong>{undoing ? t('workflows.undoing') : stateLabel(state)}</strong><div className="remedy"><RunError of={error} /></div></div>}
       {reason === 'closed' && <div className="box"><strong>{reasonLabel(reason)}</strong><p>{t('workflows.closed.help')}</p></div>}
       {movedTo && <div className="box"><strong>{reasonLabel('moved')}</strong><p><a href={runAt(props.cluster.id, movedTo, id)}>{t('workflows.movedTo', { name: movedTo })}</a></p></div>}
       {state === 'waiting' && <Waiting {...props} />}
@@ -73,7 +74,7 @@ function Retrying(props: Props) {
   return (
     <div className="box warn">
       <strong>{t('workflows.retrying', { step: stepLabel(step) })}</strong>
-      <p>{errorText(step.error?.message)}</p>
+      <div className="remedy"><RunError of={step.error} /></div>
       {due && <p>{t('workflows.nextAttempt')} <In at={due} /> · <At at={due} /></p>}
       <Act {...props} preset={{ verb: 'retry' }} />
     </div>
@@ -90,7 +91,7 @@ function Parked(props: Props) {
     <div className="box bad">
       <strong>{reasonLabel(reason)}</strong>
       <p>{advice}</p>
-      {!explained && problem && <p className="run-problem">{problem}</p>}
+      {!explained && problem && <div className="run-problem">{advice === undefined ? <ServerText text={problem} /> : <Original text={problem} />}</div>}
       {recorded && <div className="run-values run-decision"><Request title={t('workflows.recorded')} of={recorded} /><Request title={t('workflows.requested')} of={requested} /></div>}
       {steps.map((step) => <Decision key={step.key} {...props} run={{ ...props.run, pending: [step] }} step={step} />)}
       {steps.length === 0 && <div className="row wrap"><Act {...props} preset={{ verb: 'retry' }} /></div>}
@@ -115,7 +116,7 @@ function Decision({ step, ...props }: Props & { step: WorkflowEvent }) {
     <div className="run-decision" role="group" aria-label={stepLabel(step)}>
       <div className="row wrap"><strong>{stepLabel(step)}</strong><a href={href(['c', id, 'services', service])}>{service}</a>{cid && <a className="push" href={traceAt(id, cid)}>{t('workflows.message')}</a>}</div>
       <dl className="facts">
-        {error && <><dt>{t('messages.error')}</dt><dd>{errorText(error.message)}</dd></>}
+        {error && <><dt>{t('messages.error')}</dt><dd><RunError of={error} /></dd></>}
         <dt>{t('workflows.key')}</dt><dd><code>{key}</code> <button type="button" className="link" onClick={() => void copyText(key)}>{t('action.copy')}</button></dd>
       </dl>
       <div className="row wrap">

@@ -3,11 +3,11 @@ import { Ban, Check, CircleHelp, Clock, Dot, Flag, type LucideIcon, Mail, Play, 
 import { createElement, memo } from 'react'
 import { writeJSON } from '../../api/json'
 import type { Cluster, WorkflowEvent, WorkflowRunDetail } from '../../api/types'
-import { errorText } from '../../shared/messages/words'
 import { runAt, traceAt } from '../../shared/router/behind'
 import { currentLanguage, fill, optionalText, t, time, timeAs, took } from '../../text'
 import { needsDecision } from '../../shared/workflows/actions'
 import { spaced } from '../../shared/workflows/labels'
+import { RunError } from './RunError'
 
 const icons: Readonly<Record<string, LucideIcon>> = {
   start: Play, restart: RotateCw, step: Check, undo: Undo2, sleep: Clock, wait: Clock, signal: Mail, fail: X, cancel: Ban, retry: RotateCw, resume: Play, done: Flag,
@@ -58,7 +58,7 @@ const Entry = memo(function Entry({ cluster, event }: { cluster: string; event: 
         </div>
         {key && isCall(event) && <div className="quiet small">{t('workflows.key')} <code>{key}</code></div>}
         {event.ask && <div className="run-ask">{event.ask}</div>}
-        {error && <div className={tone === 'critical' ? 'bad-text' : 'quiet'}>{errorText(error.message)}</div>}
+        {error && <div className={tone === 'critical' ? 'bad-text' : 'quiet'}><RunError of={error} /></div>}
         <div className="run-values">
           <Value label={t(event.kind === 'signal' ? 'workflows.data' : 'trace.input')} value={event.input} />
           <Value label={t('workflows.result')} value={event.result} />

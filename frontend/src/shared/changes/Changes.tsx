@@ -4,7 +4,7 @@ import { memo, useState } from 'react'
 import type { Change, Cluster } from '../../api/types'
 import { t } from '../../text'
 import { href } from '../router/router'
-import { kindName } from '../ui/kinds'
+import { definitionLabel, kindName } from '../ui/kinds'
 import { type Group, grouped, keyOf } from './groups'
 import { SourceChanges } from './SourceChanges'
 import { withShortHashes } from './versions'
@@ -57,7 +57,7 @@ const Entry = memo(function Entry({ cluster, past, change, open: first }: { clus
       </summary>
       {open && (
         <div>
-          <YamlDiff diff={withShortHashes(change)} label={keyOf(change)} />
+          <YamlDiff diff={withShortHashes(change)} label={definitionLabel(change)} />
           {(past ? change.op !== 'delete' : change.op !== 'create') && <p className="small"><a href={href(['c', cluster.id, 'd', change.kind, name(change, past)])}>{t('history.open', { name: name(change, past) })}</a></p>}
         </div>
       )}

@@ -10,11 +10,13 @@ interface Props {
   /** Pointers of what was typed in clear and must not be read over a shoulder. */
   secrets?: ReadonlySet<string>
   heads?: [string, string]
+  /** Names the value at a pointer, for a definition's fields. */
+  title?: (pointer: string) => string
 }
 
 const none: ReadonlySet<string> = new Set()
 
-export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), t('diff.after')] }: Props) {
+export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), t('diff.after')], title }: Props) {
   if (changes.length === 0) return <p className="quiet">{t('diff.none')}</p>
   return (
     <table className="diff">
@@ -24,7 +26,7 @@ export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), 
       <tbody>
         {changes.map((change) => (
           <tr key={change.pointer}>
-            <td>{change.pointer.slice(1) || '/'}</td>
+            {title ? <td className="prose">{title(change.pointer) || '/'}</td> : <td>{change.pointer.slice(1) || '/'}</td>}
             <td className={change.before === undefined ? 'quiet' : 'old'}>{show(veiled(change.pointer, change.before, secrets, '•••'))}</td>
             <td className={change.after === undefined ? 'quiet' : 'new'}>{show(veiled(change.pointer, change.after, secrets, '•••'))}</td>
           </tr>

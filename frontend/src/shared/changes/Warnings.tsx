@@ -1,4 +1,5 @@
 import { t } from '../../text'
+import { ServerText } from '../ui/Cause'
 
 interface Props {
   of: readonly string[]
@@ -17,7 +18,7 @@ export function Warnings({ of, title = t('check.warnings', { n: of.length }), fi
       <ul tabIndex={0} aria-label={title}>
         {[...new Set(of)].map((warning) => {
           const field = fieldOf?.(warning)
-          return <li key={warning}>{field && <strong>{field}: </strong>}{warning}</li>
+          return <li key={warning}>{field && <strong>{field}: </strong>}<ServerText text={warning} /></li>
         })}
       </ul>
     </div>

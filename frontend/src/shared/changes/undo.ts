@@ -1,11 +1,10 @@
 // Undo by roll-back: offered in the notice of what was done. When somebody else has changed
 // something since, or the cluster is protected, the roll-back is shown before it is done.
 import type { QueryClient } from '@tanstack/react-query'
-import { problemOf } from '../../api/http'
 import type { Cluster } from '../../api/types'
 import { t } from '../../text'
 import { go, href } from '../router/router'
-import { notify } from '../ui/notice'
+import { notify, problemText } from '../ui/notice'
 import { rollBack } from './queries'
 
 /** Says that a revision was made, and offers to bring the one before it back. */
@@ -25,6 +24,6 @@ async function undo(cluster: Cluster, queries: QueryClient, revision: number, be
     notify(t('history.undo.as', { revision: applied.revision }))
     void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
   } catch (error) {
-    notify(problemOf(error).detail ?? t('error.title.away'), true)
+    notify(problemText(error), true)
   }
 }

@@ -4,6 +4,8 @@ import { Fragment, type ReactNode, useState } from 'react'
 import { shown, writeJSON } from '../../api/json'
 import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
+import { ServerText } from '../ui/Cause'
+import { readable } from '../ui/readable'
 import { same } from '../values/diff'
 import { BindButton, Bound } from './Binding'
 import { inputId, useForm } from './context'
@@ -69,7 +71,7 @@ function Group(group: Placed) {
     <>
       {field.help && <p className="fields-about quiet small" lang="en">{withTitles(field.help, [field.fields ?? [], ...scope])}</p>}
       <Unused {...group} />
-      <Faults at={at} />
+      <Faults at={at} scope={[field.fields ?? [], ...scope]} />
       <Section all={inner} folds={!isAdvanced(group)} />
     </>
   )
@@ -131,7 +133,7 @@ function One(placed: Placed) {
         {field.type !== 'map' && <BindButton field={field} at={at} id={id} />}
       </div>
       {inputs?.[pointerOf(at)]?.(input) ?? input}
-      <Faults at={at} />
+      <Faults at={at} scope={placed.scope} />
       <Unused {...placed} />
       {help && <Help id={id + '-help'} text={help} />}
     </div>
@@ -152,14 +154,15 @@ export function Value({ field, at, id }: { field: Field; at: Path; id: string })
   }
 }
 
-export function Faults({ at }: { at: Path }) {
+export function Faults({ at, scope = [] }: { at: Path; scope?: readonly (readonly Field[])[] }) {
   const form = useForm()
   const { faults, warnings } = form
   const messages = faults.get(pointerOf(at)) ?? []
+  const reword = (message: string) => withTitles(readable(message), scope)
   return (
     <>
-      {messages.length > 0 && <div className="fault" role="alert" id={`${inputId(form, at)}-fault`}>{messages.map((message) => <div key={message}>{message}</div>)}</div>}
-      {warnings?.get(pointerOf(at))?.map((message) => <div key={message} className="field-warning warn-text small" role="status">{message}</div>)}
+      {messages.length > 0 && <div className="fault" role="alert" id={`${inputId(form, at)}-fault`}>{messages.map((message) => <div key={message}><ServerText text={message} reword={reword} /></div>)}</div>}
+      {warnings?.get(pointerOf(at))?.map((message) => <div key={message} className="field-warning warn-text small" role="status"><ServerText text={message} reword={reword} /></div>)}
     </>
   )
 }

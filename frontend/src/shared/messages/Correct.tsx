@@ -3,6 +3,7 @@ import { Textarea } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Cluster, Content } from '../../api/types'
+import { ServerText } from '../ui/Cause'
 import { resend } from './queries'
 import { ResentItems } from './ResendProgress'
 import { newKey } from './sendAll'
@@ -46,7 +47,7 @@ export function CorrectDialog({ cluster, id, stay = false, notes = [], onClose }
       <Shown of={plan} isNew>
         {([message]) => message?.editable
           ? <Editor original={message.editable} warning={message.warning} draft={draft} tooLarge={tooLarge} onChange={setDraft} />
-          : <div className="box warn" role="alert"><strong>{t('correct.impossible')}</strong> {message?.error}</div>}
+          : <div className="box warn" role="alert"><strong>{t('correct.impossible')}</strong> <ServerText text={message?.error} /></div>}
       </Shown>
       {send.error && <Failed error={send.error} />}
       {send.data && <div role="alert"><p><strong>{t('correct.failed')}</strong></p><ResentItems cluster={cluster} items={send.data} /></div>}

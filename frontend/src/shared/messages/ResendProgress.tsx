@@ -2,12 +2,13 @@ import { Button, Progress } from '@mantine/core'
 import type { Cluster, Resent } from '../../api/types'
 import { t, time } from '../../text'
 import { traceAt } from '../router/behind'
+import { ServerText } from '../ui/Cause'
 import { Dialog } from '../ui/Dialog'
 import { most, Rest } from '../ui/Rest'
 import { Failed } from '../ui/states'
 import { countsOf } from './sendAll'
 import type { Resending } from './useResend'
-import { errorText, OutcomeMark, titleOf } from './words'
+import { errorText, failureText, OutcomeMark, titleOf } from './words'
 
 /** The progress and then the results of a resend; nothing before it starts. */
 export function ResendProgress({ cluster, of: { sent, total, stop }, onClose }: { cluster: Cluster; of: Resending; onClose: () => void }) {
@@ -42,8 +43,8 @@ export function ResentItems({ cluster, items, planned = false }: { cluster: Clus
               {planned && <td>{message ? <>{titleOf(message)}<div className="quiet small">{time(message.at)}</div></> : <code>{one.was}</code>}</td>}
               <td className="resent-service">{one.service ?? '–'}</td>
               <td>
-                {planned && one.outcome === 'waiting' ? <span className="quiet">{errorText(message?.error)}</span> : <><OutcomeMark outcome={one.outcome} status={one.status} /> {errorText(one.error)}</>}
-                {one.warning && <div className="warn-text">{one.warning}</div>}
+                {planned && one.outcome === 'waiting' ? <span className="quiet">{message && failureText(message)}</span> : <><OutcomeMark outcome={one.outcome} status={one.status} /> {errorText(one.error)}</>}
+                {one.warning && <div className="warn-text"><ServerText text={one.warning} /></div>}
               </td>
               {!planned && <td>{one.cid && <a className="mono" href={traceAt(cluster.id, one.cid)}>{one.cid}</a>}</td>}
             </tr>

@@ -1,5 +1,6 @@
 // Removes the prefixes of uncaught errors, which stored records have only as text.
 import { Code, type Message, Text } from '../../api/types'
+import { type Key, optionalText, t } from '../../text'
 import { causeText } from '../ui/Cause'
 
 const prefixes = new RegExp(`^(?:${Code.Internal}: )?(?:${Text.ServiceFailed}: )+(?:Error: )?(?=.)`)
@@ -11,8 +12,22 @@ export const errorText = (error = ''): string => error.replace(prefixes, '')
 /** The cause in the error field of a log line. */
 export const loggedCause = (error: string): string => error.replace(logged, '$1')
 
+/** The catalog for the word that ends the error of a run's entry: why it is parked, or how it has ended. */
+const runCatalogs: Readonly<Record<string, { label: string; text: Key }>> = {
+  'workflow.parked': { label: 'workflows.reason', text: 'messages.runParked' },
+  'workflow.failed': { label: 'workflows.state', text: 'messages.runEnded' },
+}
+
+/** Translates the error of an entry that reports a workflow run; undefined for other messages. */
+export function runText({ code = '', error = '' }: Pick<Message, 'code' | 'error'>): string | undefined {
+  const catalog = runCatalogs[code]
+  const label = catalog && optionalText(`${catalog.label}.${error.split(' ').at(-1) ?? ''}`)
+  return catalog && label && t(catalog.text, { label })
+}
+
 /** Why a message failed, in one line. It is translated if a connection has caused it. */
-export function failureText({ diagnosis, error }: Pick<Message, 'diagnosis' | 'error'>): string {
+export function failureText(message: Pick<Message, 'code' | 'diagnosis' | 'error'>): string {
+  const { diagnosis, error } = message
   const translated = causeText(diagnosis)
-  return translated === undefined ? errorText(error) : [diagnosis?.params?.connection, translated].filter(Boolean).join(': ')
+  return translated === undefined ? runText(message) ?? errorText(error) : [diagnosis?.params?.connection, translated].filter(Boolean).join(': ')
 }

@@ -38,4 +38,4 @@ export function titleOf(of: Pick<Message, 'method' | 'path' | 'channel' | 'servi
   return file ? `${file} (${of.channel})` : (of.channel ?? of.service ?? of.transport)
 }
 
-export { errorText, failureText } from './cause'
+export { errorText, failureText, runText } from './cause'

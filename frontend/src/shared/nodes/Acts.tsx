@@ -4,14 +4,13 @@
 import { Button, Menu } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
-import { problemOf } from '../../api/http'
 import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
 import type { Cluster, Node } from '../../api/types'
 import { go, href } from '../router/router'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
-import { notify } from '../ui/notice'
+import { notify, problemText } from '../ui/notice'
 import { Failed } from '../ui/states'
 import { type Key, t } from '../../text'
 import { answers } from './node'
@@ -70,7 +69,7 @@ async function perform(cluster: Cluster, { act, nodes }: Question): Promise<Resu
       out.push({ name })
     } catch (error) {
       if (nodes.length === 1) throw error
-      out.push({ name, error: problemOf(error).detail ?? '' })
+      out.push({ name, error: problemText(error) })
     }
   }
   return out

@@ -10,9 +10,9 @@ const controls = new Map<string, Key>([
   ['allow_partial', 'builder.reading.partial'], ['if_exists', 'builder.file.exists'], ['max_pages', 'builder.paging.max'],
 ])
 
-/** Adds the label of its control to each key of integration.yaml that a reason names outside a quoted value. */
+/** Replaces each key of integration.yaml that a reason names outside a quoted value with the label of its control. */
 export const withLabels = (reason: string): string =>
-  reason.replace(/"(?:\\.|[^"\\])*"|source\.\w+(?!\.?\w)|\w+/g, (word) => {
-    const label = controls.get(word)
-    return label ? `${word} (${t(label)})` : word
+  reason.replace(/"(?:\\.|[^"\\])*"|\w+(?:\.\w+)*/g, (word) => {
+    const label = controls.get(word) ?? controls.get(word.split('.').at(-1) ?? '')
+    return label ? `“${t(label)}”` : word
   })

@@ -3,6 +3,8 @@ import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { type Cause, CauseCode } from '../../api/types'
 import { optionalText, t, time } from '../../text'
+import { kindName } from './kinds'
+import { readable } from './readable'
 
 /** Returns undefined for a cause that is absent, unknown, or lacks a parameter. The caller then shows the server's text. */
 export function causeText(cause: Cause | undefined): string | undefined {
@@ -12,6 +14,7 @@ export function causeText(cause: Cause | undefined): string | undefined {
   if (!template || [...template.matchAll(placeholder)].some(([, name = '']) => params[name] === undefined)) return undefined
   return template.replace(placeholder, (_: string, name: string): string => {
     const value = params[name] ?? ''
+    if (name === 'kind') return kindName(value)
     return name === 'at' && !Number.isNaN(Date.parse(value)) ? time(value) : value
   })
 }
@@ -28,6 +31,12 @@ export function Original({ text }: { text: string | undefined }): ReactNode {
   return text && <details className="original"><summary>{t('cause.details')}</summary>{text}</details>
 }
 
+/** A sentence of the server that has no cause. If it had to be adapted, its original is under Details. */
+export function ServerText({ text, reword = readable }: { text: string | undefined; reword?: ((text: string) => string) | undefined }): ReactNode {
+  const shown = text && reword(text)
+  return shown === text ? text : <>{shown}<Original text={text} /></>
+}
+
 interface Props {
   cause: Cause | undefined
   /** The server's text. */
@@ -38,10 +47,10 @@ interface Props {
   children?: ReactNode
 }
 
-/** What happened and what to do, with the server's text under Details. Without a translation, it is only that text. */
+/** What happened and what to do, with the server's text under Details. Without a translation, it is a ServerText. */
 export function Explained({ cause, text, onAllow, children }: Props): ReactNode {
   const translated = causeText(cause)
-  if (!text || translated === undefined) return text
+  if (!text || translated === undefined) return <ServerText text={text} />
   const addresses = addressesToAllow(cause)
   return (
     <>

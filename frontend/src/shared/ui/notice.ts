@@ -3,6 +3,7 @@
 import { useSyncExternalStore } from 'react'
 import { problemOf } from '../../api/http'
 import { causeText } from './Cause'
+import { readable } from './readable'
 
 export interface Act {
   label: string
@@ -26,16 +27,21 @@ function set(list: Notice[]) {
 }
 
 export function notify(text: string, bad = false, act?: Act): void {
-  const one = { id: next++, text, bad, act }
+  const one = { id: next++, text: bad ? readable(text) : text, bad, act }
   // Only the newest offers a way back: two of them could be mistaken for each other.
   set([...notices.filter((other) => !act || !other.act).slice(-2), one])
   setTimeout(() => dismiss(one.id), act ? 20_000 : bad ? 12_000 : 5_000)
 }
 
+/** Why a request failed, for a place without room for Details. */
+export function problemText(error: unknown): string {
+  const problem = problemOf(error)
+  return causeText(problem.diagnosis) ?? readable(problem.detail ?? problem.title)
+}
+
 /** Says what failed. */
 export function notifyFailure(error: unknown): void {
-  const problem = problemOf(error)
-  notify(causeText(problem.diagnosis) ?? problem.detail ?? problem.title, true)
+  notify(problemText(error), true)
 }
 
 export function dismiss(id: number): void {

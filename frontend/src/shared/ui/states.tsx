@@ -6,8 +6,9 @@ import { type ReactNode, useEffect, useState } from 'react'
 import { problemOf } from '../../api/http'
 import type { Problem } from '../../api/types'
 import { t } from '../../text'
-import { causeText, Explained } from './Cause'
+import { causeText, Explained, ServerText } from './Cause'
 import { Cid } from './Cid'
+import { pointerLabel, readable } from './readable'
 import { StaleNotice } from './StaleNotice'
 
 /** Shown only after a moment, so that a fast answer does not flicker. */
@@ -37,18 +38,25 @@ export function Blank({ title, help, icon: Icon, children }: { title: string; he
   )
 }
 
+interface FailedProps {
+  error: unknown
+  retry?: () => void
+  /** Adapts the server's sentences to the screen. */
+  reword?: (text: string) => string
+}
+
 /** What failed, why, what to try, and the id under which the log has it. */
-export function Failed({ error, retry }: { error: unknown; retry?: () => void }) {
+export function Failed({ error, retry, reword = readable }: FailedProps) {
   const problem = problemOf(error)
   return (
     <div className="box bad" role="alert">
       <strong>{titleOf(problem)}</strong>
-      {problem.diagnosis ? <div className="remedy"><Explained cause={problem.diagnosis} text={problem.detail} /></div> : <p>{problem.detail}</p>}
+      <div className="remedy">{problem.diagnosis ? <Explained cause={problem.diagnosis} text={problem.detail} /> : <ServerText text={problem.detail} reword={reword} />}</div>
       {problem.errors && problem.errors.length > 0 && (
         <ul>
           {problem.errors.map((fault) => (
             <li key={fault.pointer + fault.message}>
-              {fault.pointer && <code>{fault.pointer}</code>} {fault.message}
+              {pointerLabel(fault.pointer) && <strong>{pointerLabel(fault.pointer)}: </strong>}{reword(fault.message)}
             </li>
           ))}
         </ul>

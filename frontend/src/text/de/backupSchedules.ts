@@ -2,10 +2,12 @@ import type { backupSchedules as en } from '../en/backupSchedules'
 import type { Text } from '../text'
 
 export const backupSchedules = {
+  'schedules.connectionDisabled': 'Die Verbindung {name} ist deaktiviert. Aktivieren Sie sie und sichern Sie erneut.',
   'schedules.destination': 'Ziel',
   'schedules.disabled': 'Deaktiviert',
   'schedules.download': 'Herunterladen',
   'schedules.failed': 'Die letzte Sicherung ist fehlgeschlagen.',
+  'schedules.failed.help': 'Testen Sie die Verbindung und sichern Sie erneut.',
   'schedules.file': 'Datei',
   'schedules.keep': { one: 'behält {n} Sicherung', other: 'behält {n} Sicherungen' },
   'schedules.last': 'Zuletzt geprüft',
@@ -24,10 +26,7 @@ export const backupSchedules = {
   'schedules.run': 'Jetzt sichern',
   'schedules.showAll': 'Alle {n} Dateien anzeigen',
   'schedules.test': 'Testwiederherstellung',
-  'schedules.test.failed': 'Die Testwiederherstellung ist fehlgeschlagen.',
   'schedules.test.passed': 'bestanden',
-  'schedules.test.skipped': 'Die Testwiederherstellung wurde übersprungen.',
   'schedules.title': 'Geplante Sicherungen',
   'schedules.unverified': 'nicht geprüft',
-  'schedules.warning': 'Die letzte Sicherung wurde mit einer Warnung gespeichert.',
 } satisfies Record<keyof typeof en, Text>

@@ -227,6 +227,8 @@ export const builder = {
   'builder.sample': 'Beispieldaten',
   'builder.sample.again': 'Sie können alles ohne Beispiel ändern und speichern. Geben Sie eines an, um die Wirkung vorher zu sehen.',
   'builder.sample.bytes': 'Dateien werden ungelesen weitergegeben, ein Beispiel ist nicht nötig. Laden Sie eines hoch, um den Namen im Ziel zu prüfen.',
+  'builder.sample.failed': 'Die Beispieldaten können nicht verarbeitet werden.',
+  'builder.sample.failed.help': 'Prüfen Sie das Format der Quelle und markierte Einstellungen oder wählen Sie andere Beispieldaten.',
   'builder.sample.fetch': 'Beispiel abrufen',
   'builder.sample.fetch.help': 'Vervollständigen Sie die Quelle und rufen Sie dann ein Beispiel ab, um die Felder zu erhalten. Es wird nichts geschrieben.',
   'builder.sample.help': 'Beginnen Sie mit einer typischen Datei oder Nachricht. Sie liefert die Felder und zeigt, was jeder Schritt bewirkt. Sie wird nicht gespeichert.',

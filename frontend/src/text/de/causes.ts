@@ -15,7 +15,7 @@ export const causes = {
   'cause.changed_input': 'Pausiert, weil der Eingabe diese Felder fehlen: {fields}. Passen Sie die Integration an und wiederholen Sie dann, was fehlgeschlagen ist.',
   'cause.channel_restarting': 'Der Kanal wird beendet oder neu gestartet.',
   'cause.check_failed': 'Ein Wert verletzt eine Regel der Tabelle. Korrigieren Sie ihn.',
-  'cause.cluster_paused': 'Die Pause des Clusters hält {kind}/{name} an. Ein Administrator muss die Pause aufheben.',
+  'cause.cluster_paused': 'Die Pause des Clusters hält {kind} {name} an. Ein Administrator muss die Pause aufheben.',
   'cause.column_missing': 'Eine Spalte existiert nicht. Vergleichen Sie die Felder mit der Tabelle.',
   'cause.connection_down': 'Nachrichten warten, bis {connection} wieder verfügbar ist.',
   'cause.connection_lost': 'Der Server hat die Verbindung beendet. Prüfen Sie Port, TLS-Einstellung und ob er läuft.',

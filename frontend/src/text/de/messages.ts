@@ -56,6 +56,8 @@ export const messages = {
   'messages.resume': 'Fortsetzen',
   'messages.retried': 'Gelöst: wiederholt',
   'messages.retrying': 'Wird wiederholt',
+  'messages.runEnded': 'Der Lauf ist beendet: {label}',
+  'messages.runParked': 'Der Lauf ist angehalten: {label}',
   'messages.search': 'Schlüssel oder Text',
   'messages.search.example': '4711, order=4711 oder Text',
   'messages.search.help': 'Die Eingabetaste öffnet den Verlauf eines Geschäftsschlüssels. Anderer Text wird in Fehlern und Pfaden gesucht. FELD=WERT sucht ein Feld in der gespeicherten Ein- oder Ausgabe.',

@@ -66,7 +66,7 @@ export const services = {
   'services.definitions': 'Definitionen',
   'services.drafts': 'Hier geändert und nicht ausgerollt:',
   'services.empty': 'Noch keine Dienste',
-  'services.empty.help': 'Rollen Sie einen aus: signalbox new, dann signalbox deploy.',
+  'services.empty.help': 'Eine Integration erstellt ihren Dienst selbst.',
   'services.help': 'Was hier läuft und wie es in der letzten Minute ging, auf allen Knoten zusammen.',
   'services.missing': 'Ohne die Zahlen von {nodes}: Von dort kommt keine Antwort.',
   'versions.between': 'Von {from} bis {to}',

@@ -1,10 +1,12 @@
 import type { Text } from '../text'
 
 export const backupSchedules = {
+  'schedules.connectionDisabled': 'The connection {name} is disabled. Enable it, then back up again.',
   'schedules.destination': 'Destination',
   'schedules.disabled': 'Disabled',
   'schedules.download': 'Download',
   'schedules.failed': 'The last backup failed.',
+  'schedules.failed.help': 'Test the connection, then back up again.',
   'schedules.file': 'File',
   'schedules.keep': { one: 'retains {n} backup', other: 'retains {n} backups' },
   'schedules.last': 'Last verified',
@@ -23,10 +25,7 @@ export const backupSchedules = {
   'schedules.run': 'Back up now',
   'schedules.showAll': 'Show all {n} files',
   'schedules.test': 'Test restore',
-  'schedules.test.failed': 'The test restore failed.',
   'schedules.test.passed': 'passed',
-  'schedules.test.skipped': 'The test restore was skipped.',
   'schedules.title': 'Scheduled backups',
   'schedules.unverified': 'not verified',
-  'schedules.warning': 'The last backup was stored with a warning.',
 } satisfies Record<string, Text>

@@ -226,6 +226,8 @@ export const builder = {
   'builder.sample': 'Sample',
   'builder.sample.again': 'You can change and save everything without a sample. Provide one to see the effect first.',
   'builder.sample.bytes': 'Files pass through unread, so you need no sample. Upload one to check its name at the target.',
+  'builder.sample.failed': 'The sample cannot be processed.',
+  'builder.sample.failed.help': 'Check the source’s format and any marked settings, or provide another sample.',
   'builder.sample.fetch': 'Fetch sample',
   'builder.sample.fetch.help': 'Complete the source, then fetch a sample to get its fields. Nothing is written.',
   'builder.sample.help': 'Start with a typical file or message. It provides the fields and shows what each step does. It is not stored.',

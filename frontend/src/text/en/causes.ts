@@ -14,7 +14,7 @@ export const causes = {
   'cause.changed_input': 'Paused because the input lacks these fields: {fields}. Adapt the integration, then repeat what has failed.',
   'cause.channel_restarting': 'The channel is stopping or restarting.',
   'cause.check_failed': 'A value violates a rule of the table. Correct it.',
-  'cause.cluster_paused': 'The pause of the cluster holds {kind}/{name}. An administrator must resume it.',
+  'cause.cluster_paused': 'The pause of the cluster holds {kind} {name}. An administrator must resume it.',
   'cause.column_missing': 'A column does not exist. Compare the fields with the table.',
   'cause.connection_down': 'Messages wait until {connection} is available again.',
   'cause.connection_lost': 'The server closed the connection. Check that it is running, and check the port and the TLS setting.',

@@ -55,6 +55,8 @@ export const messages = {
   'messages.resume': 'Resume',
   'messages.retried': 'Resolved: retried',
   'messages.retrying': 'Retrying',
+  'messages.runEnded': 'The run has ended: {label}',
+  'messages.runParked': 'The run is parked: {label}',
   'messages.search': 'Key or text',
   'messages.search.example': '4711, order=4711 or text',
   'messages.search.help': 'Enter opens the timeline of a business key. Any other text is searched in errors and paths. FIELD=VALUE matches a field in the stored input or output.',

@@ -65,7 +65,7 @@ export const services = {
   'services.definitions': 'Definitions',
   'services.drafts': 'Local changes not yet deployed:',
   'services.empty': 'No services yet',
-  'services.empty.help': 'Create one with signalbox new, then run signalbox deploy.',
+  'services.empty.help': 'An integration creates its service for you.',
   'services.help': 'Deployed services and their metrics for the last minute, across all nodes.',
   'services.missing': 'Metrics exclude nodes that did not respond: {nodes}.',
   'versions.between': 'From {from} to {to}',

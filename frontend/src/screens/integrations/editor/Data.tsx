@@ -5,6 +5,7 @@ import { memo, useState } from 'react'
 import { shown, writeJSON } from '../../../api/json'
 import type { IntegrationPreviewData, IntegrationPreviewRejection } from '../../../api/types'
 import { withLabels } from '../../../shared/records/labels'
+import { Original } from '../../../shared/ui/Cause'
 import { Blank } from '../../../shared/ui/states'
 import { t } from '../../../text'
 import { cellsOf } from './cells'
@@ -29,7 +30,7 @@ export function Data({ entry }: { entry: Entry }) {
         <span className="small quiet cut">{sample?.name}</span>
       </div>
       {(entry.id === 'source' || !hadData) && <SampleInput />}
-      {error && <div className="box bad builder-wrap" role="alert">{withLabels(error)}</div>}
+      {error && <div className="box bad builder-wrap" role="alert"><strong>{t('builder.sample.failed')}</strong> {t('builder.sample.failed.help')}<Original text={withLabels(error)} /></div>}
       {!data && !error && !sample && <Blank icon={Table2} title={t('builder.sample.none')}><p className="quiet">{t(hint)}</p></Blank>}
       {data && <Stage entry={entry} data={data} />}
     </section>

@@ -5,6 +5,7 @@ import { show } from '../../../shared/changes/Diff'
 import { keyOf } from '../../../shared/changes/groups'
 import { listed } from '../../../shared/changes/RollBack'
 import { ShortValue } from '../../../shared/changes/ShortValue'
+import { pathTitle, useFields } from '../../../shared/form/titles'
 import { definitionLabel, labelOfID } from '../../../shared/ui/kinds'
 import { Ago } from '../../../shared/ui/time'
 import { type Key, t } from '../../../text'
@@ -60,7 +61,8 @@ function Item({ row, scope }: RowProps): ReactNode {
   const selected = answer ? answer === 'take' : section !== 'retained'
   const deselectedFor = section === 'conflicts' && answer !== 'skip' && entry.plan.deselected?.get(item.id)
   const toggle = () => choose(answer ? undefined : selected ? 'skip' : 'take')
-  const label = <>{item.field ?? <strong>{titleOf(row)}</strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
+  const fields = useFields(entry.id, item.kind)
+  const label = <>{item.field ? pathTitle(fields, item.field.split('.')) : <strong>{titleOf(row)}</strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
   return (
     <div className="review-item" data-item={item.id} data-selected={selected}>
       <div className={item.field ? '' : 'review-wide'}>{section === 'conflicts' ? label : <Checkbox label={label} aria-label={item.id} checked={selected} disabled={item.cause === 'no_code'} onChange={toggle} />}</div>

@@ -3,6 +3,7 @@ import { Button } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import type { MergeNotice } from '../../../api/types'
 import { listed } from '../../../shared/changes/RollBack'
+import { ServerText } from '../../../shared/ui/Cause'
 import { labelOfID } from '../../../shared/ui/kinds'
 import { type Key, t } from '../../../text'
 import { type Answer, type Section, withChoice } from './answers'
@@ -108,8 +109,8 @@ function Notices({ members, tone, of }: { members: Planned[]; tone: 'bad' | 'war
         <ul className="marks">
           {notices.map((same) => (
             <li key={same[0].text}>
-              {only(same)}{same[0].text}
-              {groupBy(same.filter((one) => one.detail), (one) => one.detail).map((part) => <div key={part[0].detail} className="review-detail">{part.length < same.length && only(part)}{part[0].detail}</div>)}
+              {only(same)}<ServerText text={same[0].text} />
+              {groupBy(same.filter((one) => one.detail), (one) => one.detail).map((part) => <div key={part[0].detail} className="review-detail">{part.length < same.length && only(part)}<ServerText text={part[0].detail} /></div>)}
             </li>
           ))}
         </ul>

@@ -1,0 +1,16 @@
+// Names the form's fields in the host's errors, which use the keys of node.toml.
+import { type Key, t } from '../../text'
+
+const fields = new Map<string, Key>([
+  ['advertise', 'setup.advertise'], ['control', 'setup.control'], ['floating_address', 'setup.floating'], ['name', 'setup.name'], ['network', 'setup.network'],
+  ['odb', 'setup.odb'], ['python', 'setup.python'], ['traffic', 'setup.traffic'], ['upgrade_keys', 'setup.upgradeKeys'],
+])
+
+/** A quoted value, which is skipped, a flag or a key. A key that is also an ordinary word counts only at the start of a clause. */
+const key = /"(?:\\.|[^"\\])*"|(?<![\w/.-])(?:--[a-z-]+|[a-z]+_[a-z]+|advertise|(?<=^|[:;]\s|\n)[a-z]+)(?![\w/-]|\.\w)/g
+
+export const withSettingLabels = (text: string): string =>
+  text.replace(key, (word) => {
+    const label = fields.get(word.replace(/^--/, '').replaceAll('-', '_'))
+    return label ? `“${t(label)}”` : word
+  })
