@@ -46,8 +46,8 @@ export default async function backups({ page, step, look, at, api, button, field
     await vault({ enabled: false })
     await schedule.getByRole('button', { name: 'Back up now' }).click()
     await schedule.getByText(/The last backup failed\. The connection e2e-vault is disabled/).waitFor()
-    await schedule.getByText('Details', { exact: true }).click()
-    await schedule.getByText('the outgoing connection "e2e-vault" is disabled').waitFor()
+    await schedule.locator('.box.bad', { hasText: 'The last backup failed' }).getByText('Details', { exact: true }).click()
+    await schedule.locator('details[open]').getByText('the outgoing connection "e2e-vault" is disabled').waitFor()
     await look('backups-failed')
     await at('/')
     // Findings that earlier areas left can push this one into the collapsed part of the list.

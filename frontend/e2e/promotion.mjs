@@ -22,7 +22,7 @@ export default async function promotion(kit) {
     async compare(key, at = '') {
       await page.evaluate((to) => { location.hash = to }, `#/compare?a=${test.id}&b=${prod.id}&only=${encodeURIComponent(key)}${at && `&at=${at}`}`)
       await page.getByText(`Staging at revision ${at || await test.revision()}, Production at revision ${await prod.revision()}`).waitFor()
-      return page.getByRole('region', { name: key })
+      return page.getByRole('region', { name: key.replace('/', ' ') })
     },
     async open(key, at) {
       await (await env.compare(key, at)).getByRole('button', { name: 'Promote 1 definition to Production' }).click()

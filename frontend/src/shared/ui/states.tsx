@@ -48,10 +48,11 @@ interface FailedProps {
 /** What failed, why, what to try, and the id under which the log has it. */
 export function Failed({ error, retry, reword = readable }: FailedProps) {
   const problem = problemOf(error)
+  const cause = problem.diagnosis ?? (problem.code === 'destination_failed' ? { code: problem.code } : undefined)
   return (
     <div className="box bad" role="alert">
       <strong>{titleOf(problem)}</strong>
-      <div className="remedy">{problem.diagnosis ? <Explained cause={problem.diagnosis} text={problem.detail} /> : <ServerText text={problem.detail} reword={reword} />}</div>
+      <div className="remedy">{cause ? <Explained cause={cause} text={problem.detail} /> : <ServerText text={problem.detail} reword={reword} />}</div>
       {problem.errors && problem.errors.length > 0 && (
         <ul>
           {problem.errors.map((fault) => (

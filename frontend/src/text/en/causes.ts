@@ -22,6 +22,7 @@ export const causes = {
   'cause.credentials_rejected': 'The server rejects the credentials. Check them, and that the account is not locked.',
   'cause.database_missing': 'The database does not exist, or the account may not open it. Check its name.',
   'cause.database_unavailable': 'The database is starting, stopping, read-only or out of connections. If this continues, contact its operator.',
+  'cause.destination_failed': 'The stored backups cannot be read. Check that the connection is enabled, and test it.',
   'cause.details': 'Details',
   'cause.disk_full': 'The disk is full. Free some space.',
   'cause.dns_failed': 'The host name could not be looked up. Check the network and the DNS server.',
