@@ -18,6 +18,7 @@ export default async function definitions(kit) {
       await page.locator('.head').getByText(kind.help, { exact: true }).waitFor()
       if (kind.name === 'service') continue // it begins with its code: see nodeui
       await at(`/new/${kind.name}`)
+      if (kind.name === 'outgoing') await button('HTTP').click()
       await page.getByText('Review and save').waitFor()
     }
     await at('/d/channel')
@@ -26,6 +27,8 @@ export default async function definitions(kit) {
   })
   await step('a fault of the server stands at its field', async () => {
     await at('/new/outgoing')
+    await look('form-system')
+    await button('HTTP').click()
     await page.getByLabel('Name', { exact: true }).first().fill('e2e.partner')
     await field('/url').fill('nope')
     await unfold(page, 'Circuit breaker')

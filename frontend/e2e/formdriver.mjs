@@ -57,10 +57,13 @@ async function enterAll({ hash, name, entries }) {
     return document.querySelector(`[data-pointer="${pointer}"]`)
   }
   location.hash = hash
-  await until(`the form at ${hash}`, () => document.querySelector(name ? '#name' : '[role=tabpanel] .fields'))
-  if (name) await fill(document.getElementById('name'), name)
   // The form offers an HTTP connection with SOAP settings as a type of its own.
   const isSoap = entries.some((one) => one.pointer.startsWith('/soap/'))
+  const form = () => document.querySelector(name ? '#name' : '[role=tabpanel] .fields')
+  const system = isSoap ? 'soap' : entries.find((one) => one.pointer === '/type')?.value ?? 'http'
+  if (hash.endsWith('/new/outgoing')) await click(await until(`the system ${system}`, () => document.querySelector(`[data-system="${system}"]`)))
+  await until(`the form at ${hash}`, form)
+  if (name) await fill(form(), name)
   for (const entry of entries) {
     const { pointer, value } = entry
     const box = await until(`the field ${pointer}`, () => reveal(pointer))

@@ -14,7 +14,7 @@ export default async function labels({ page, step, at, field, button, look, api,
   }
   await step('help describes only the selected type', async () => {
     await at('/new/outgoing')
-    await choose('/type', 'S3')
+    await button('S3').click()
     await page.getByText('The access key ID.').waitFor()
     await choose('/type', 'SFTP')
     await page.getByText('The user name to log in with.').waitFor()

@@ -72,6 +72,7 @@ export default async function nodeui(kit) {
     })
     await step('a definition is made and changed by whoever signed in, from a browser', async () => {
       await go(`#/c/${id}/new/outgoing`)
+      await button('HTTP').click()
       await page.getByLabel('Name', { exact: true }).first().fill('node.partner')
       await page.locator('[id="f/url"]').fill('http://127.0.0.1:9/x')
       await button('Review and save').click()

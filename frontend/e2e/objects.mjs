@@ -108,7 +108,7 @@ async function files({ page, up, step, look, at, api, button, create, deploy, un
 async function forms({ page, step, look, at, api, button, field, create, choose }) {
   await step('SQLite is not asked for a server, and can be tested before it is saved', async () => {
     await at('/new/outgoing')
-    await choose('/type', 'SQL database')
+    await button('SQL database').click()
     await field('/host').waitFor()
     await choose('/driver', 'SQLite')
     await field('/host').waitFor({ state: 'detached' })

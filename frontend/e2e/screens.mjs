@@ -27,6 +27,7 @@ export default async function screens(kit) {
     await page.reload()
     for (const [path, name] of [['', 'overview'], ['/d/channel', 'list'], ['/new/outgoing', 'form'], ['/history', 'history'], ['/messages', 'messages'], ['/statistics', 'statistics'], ['/logs', 'logs'], ['/state', 'state'], ['/nodes', 'nodes']]) {
       await at(path)
+      if (name === 'form') await page.locator('[data-system=http]').click()
       await page.locator('main h1').waitFor()
       assert.equal(await page.evaluate(() => document.documentElement.lang), 'de')
       await look(`contrast-${name}`)

@@ -47,7 +47,7 @@ async function connection({ page, step, look, at, api, button, field, heading, s
   }
   await step('an uploaded WSDL provides the address and the operations of a SOAP connection', async () => {
     await at(`/new/outgoing?preset=${encodeURIComponent('{"name":"erp","spec":{"allow":["127.0.0.1"]}}')}`)
-    await select('Type', 'SOAP')
+    await button('SOAP').click()
     await upload('Upload WSDL', 'orders.wsdl')
     await page.getByText('imported documents are missing: types/order.xsd').waitFor()
     await look('soap-missing')

@@ -2,7 +2,7 @@
 import { Button, TextInput } from '@mantine/core'
 import { Search } from 'lucide-react'
 import { type Dispatch, lazy, type ReactNode, type SetStateAction, Suspense, useState } from 'react'
-import { setAt } from '../../api/pointer'
+import { getAt, setAt } from '../../api/pointer'
 import { may, writerOf } from '../../api/role'
 import { Warnings } from '../../shared/changes/Warnings'
 import { withTcpPreset } from '../../shared/connections/tcpPreset'
@@ -23,10 +23,12 @@ import { Conflict } from './Conflict'
 import { TestResult, useConnectionTest } from './ConnectionTest'
 import './definitions.css'
 import { useDeviceForm } from './devices/useDeviceForm'
+import { lacksSystem } from './initial'
 import { useNames } from '../../shared/form/names'
 import { Review } from './Review'
 import { nameFault } from './save'
 import { useSoapForm } from './soapForm'
+import { SystemChoice } from './SystemChoice'
 import { type Edit, type Subject, useEdit } from './useEdit'
 import { useSaving } from './useSaving'
 import { ChangedBy } from './Writer'
@@ -64,7 +66,7 @@ export function Editor({ view = 'form', ...subject }: Props) {
       {placed.rest.length > 0 && <div className="box bad" role="alert">{placed.rest.map((fault) => <div key={fault.pointer + fault.message}><FaultText fields={fields} of={fault} /></div>)}</div>}
       <Warnings of={warned.rest.map((one) => one.message)} />
       {edit.broken && view === 'form' && <div className="box warn small" role="status">{t('yaml.broken')}</div>}
-      <Draft {...subject} view={view} edit={edit} setEdit={setEdit} onName={(name) => setEdit((now) => ({ ...now, name }))} spec={spec} faults={faults} at={placed.at} warnings={warnings} warningsAt={warned.at} writes={writes} onFaults={setTyping} onSave={() => { if (writes && dirty) review() }}>
+      <Draft {...subject} asksSystem={isNew && !edit.restored && lacksSystem(kind.name, edit.spec)} view={view} edit={edit} setEdit={setEdit} onName={(name) => setEdit((now) => ({ ...now, name }))} spec={spec} faults={faults} at={placed.at} warnings={warnings} warningsAt={warned.at} writes={writes} onFaults={setTyping} onSave={() => { if (writes && dirty) review() }}>
         {writes && (
           <div className="foot wrap">
             {kind.pings && <TestResult test={test} onSpec={(changed) => setEdit((now) => ({ ...now, spec: changed }))} />}
@@ -92,6 +94,8 @@ interface DraftProps extends Subject {
   setEdit: Dispatch<SetStateAction<Edit>>
   onName: (name: string) => void
   idPrefix?: string
+  /** The form starts with the choice of the system. Only the first value counts. */
+  asksSystem: boolean
   /** The edit's spec as it would be sent. */
   spec: unknown
   faults: readonly Fault[]
@@ -106,10 +110,12 @@ interface DraftProps extends Subject {
 }
 
 /** The fields or the text of an edit. */
-export function Draft({ cluster, kind, fields, stored, defaults, view, edit, setEdit, onName, idPrefix, spec, faults, at, warnings, warningsAt, writes, onFaults, onSave, children }: DraftProps) {
+export function Draft({ cluster, kind, fields, stored, defaults, view, edit, setEdit, onName, idPrefix, asksSystem, spec, faults, at, warnings, warningsAt, writes, onFaults, onSave, children }: DraftProps) {
   const names = useNames(cluster)
   const { Beside, offers } = (view === 'form' && aids[kind.name]) || {}
   const [search, setSearch] = useState('')
+  const [system, setSystem] = useState<'open' | 'chosen' | 'given'>(asksSystem ? 'open' : 'given')
+  if (system === 'open' && view === 'yaml') setSystem('given')
   const searchable = view === 'form' && fields.some((field) => field.advanced)
   const parts: FormContext = {
     search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, warnings: warningsAt, readOnly: !writes, names, offers, idPrefix,
@@ -124,13 +130,21 @@ export function Draft({ cluster, kind, fields, stored, defaults, view, edit, set
   }
   const { soap, ...generic } = useSoapForm(kind.name, fields, parts)
   const shown = useDeviceForm(cluster, kind, !stored, generic)
+  const systems = system === 'open' && shown.fields.find(isType)
+  if (systems) {
+    const choose = (chosen: string) => {
+      if (chosen !== (getAt(spec, [systems.name]) ?? systems.default)) shown.form.change([systems.name], chosen)
+      setSystem('chosen')
+    }
+    return <SystemChoice type={systems} onChoose={choose} />
+  }
   const nameId = `${idPrefix ?? ''}name`
   // The type comes first, because it decides what else the form asks for.
   const type = view === 'form' && !parts.search ? fields.find(isType) : undefined
   const name = !stored && !defaults && (
     <div className="field definition-name">
       <label className="label" htmlFor={nameId}>{t('column.name')}</label>
-      <TextInput id={nameId} value={edit.name} autoFocus={!fields.some(isType)} error={faults.find((fault) => fault.pointer === nameFault)?.message} onChange={(event) => onName(event.currentTarget.value)} />
+      <TextInput id={nameId} value={edit.name} autoFocus={system === 'chosen' || !fields.some(isType)} error={faults.find((fault) => fault.pointer === nameFault)?.message} onChange={(event) => onName(event.currentTarget.value)} />
     </div>
   )
   const wsdl = soap && writes && <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense>

@@ -97,7 +97,7 @@ function Form(props: Props): ReactNode {
       {placed.rest.length > 0 && <div className="box bad" role="alert">{placed.rest.map((fault) => <div key={fault.pointer + fault.message}>{fault.message}</div>)}</div>}
       <Draft
         cluster={cluster} kind={kind} fields={fields} view="form" idPrefix={`new-${kind.name}-`} edit={{ ...edit, name: typedName }} setEdit={setEdit} onName={setOwnName} spec={spec}
-        faults={faults} at={placed.at} warnings={[]} warningsAt={new Map()} writes onFaults={setTyping} onSave={() => submit(kind.pings === true)}
+        asksSystem={kind.name === 'outgoing' && types?.length !== 1} faults={faults} at={placed.at} warnings={[]} warningsAt={new Map()} writes onFaults={setTyping} onSave={() => submit(kind.pings === true)}
       >
         <div className="foot wrap">
           {kind.pings && <TestResult test={test} onSpec={(changed) => setEdit((now) => ({ ...now, spec: changed }))} />}

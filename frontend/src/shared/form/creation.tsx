@@ -6,7 +6,7 @@ import type { Cluster } from '../../api/types'
 export interface Creation {
   cluster: Cluster
   kind: string
-  /** The suitable types, of which the first is proposed. Without them, every type is offered. */
+  /** The suitable types. Without them, every type is offered. A connection asks which of several; other kinds propose the first. */
   types?: readonly string[] | undefined
   /** Further initial settings. */
   preset?: object | undefined
