@@ -3,6 +3,7 @@ import { Button } from '@mantine/core'
 import { may } from '../../api/role'
 import type { AlertRule, Cluster } from '../../api/types'
 import { conditions } from '../../shared/health/describe'
+import { type SortedColumn, SortedTable } from '../../shared/list/SortedTable'
 import { href } from '../../shared/router/router'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Shown } from '../../shared/ui/states'
@@ -20,16 +21,26 @@ export default function Rules({ cluster }: { cluster: Cluster }) {
       </PageHeader>
       <Shown of={rules} isNew>
         {(list) => (
-          <table className="plain alert-rules">
-            <thead>
-              <tr><th>{t('column.name')}</th><th>{t('alerts.rules.condition')}</th><th>{t('alerts.rules.severity')}</th><th>{t('alerts.rules.fires')}</th><th><span className="sr">{t('alerts.actions')}</span></th></tr>
-            </thead>
-            <tbody>{list.map((one) => <RuleRow key={one.name} cluster={cluster} rule={one} />)}</tbody>
-          </table>
+          <SortedTable className="alert-rules" rows={list} columns={columns()} actions>
+            {(sorted) => sorted.map((one) => <RuleRow key={one.name} cluster={cluster} rule={one} />)}
+          </SortedTable>
         )}
       </Shown>
     </div>
   )
+}
+
+const columns = (): SortedColumn<AlertRule>[] => [
+  { id: 'name', title: t('column.name'), value: (rule) => rule.name },
+  { id: 'condition', title: t('alerts.rules.condition'), value: conditionText },
+  { id: 'severity', title: t('alerts.rules.severity'), value: (rule) => rule.severity },
+  { id: 'fires', title: t('alerts.rules.fires'), value: (rule) => (rule.disabled || rule.no_alert ? undefined : rule.for_seconds) },
+]
+
+function conditionText(rule: AlertRule): string {
+  const { threshold = 0 } = rule
+  const condition = conditions.find((one) => one === rule.condition)
+  return condition ? t(`alerts.when.${condition}`, { n: threshold, span: span(threshold) }) : rule.condition
 }
 
 function firesText({ disabled, no_alert: noAlert, for_seconds: seconds }: AlertRule): string {
@@ -45,10 +56,9 @@ function customizeAt(cluster: string, { name, condition, severity, threshold, fo
 }
 
 function RuleRow({ cluster, rule }: { cluster: Cluster; rule: AlertRule }) {
-  const { name, threshold = 0 } = rule
+  const { name } = rule
   const definition = ['c', cluster.id, 'd', 'alert', name]
   const action = t(rule.defined ? 'alerts.rules.edit' : 'alerts.rules.customize')
-  const condition = conditions.find((one) => one === rule.condition)
   return (
     <tr>
       <td>
@@ -56,7 +66,7 @@ function RuleRow({ cluster, rule }: { cluster: Cluster; rule: AlertRule }) {
         {rule.defined && rule.built_in && <span className="badge" data-tone="accent">{t('form.customized')}</span>}
       </td>
       <td>
-        {condition ? t(`alerts.when.${condition}`, { n: threshold, span: span(threshold) }) : rule.condition}
+        {conditionText(rule)}
         {rule.objects && <div className="small quiet">{rule.objects.join(', ')}</div>}
       </td>
       <td><StatusBadge tone={severityTone(rule.severity)} /></td>

@@ -5,6 +5,8 @@ import { type ReactNode } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, IntegrationEndpoint, IntegrationSummary } from '../../api/types'
 import { PlainList } from '../../shared/list/PlainList'
+import { type SortedColumn, SortedTable } from '../../shared/list/SortedTable'
+import { integrationStateText } from '../../shared/records/Mark'
 import { href, type Route } from '../../shared/router/router'
 import { causeText } from '../../shared/ui/Cause'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -15,7 +17,7 @@ import { Actions } from './Actions'
 import { Detail } from './Detail'
 import { Drafts } from './Drafts'
 import './integrations.css'
-import { CountCells, CountHeads, IntegrationMark, Mark, typeText } from './marks'
+import { CountCells, countNames, IntegrationMark, Mark, typeText } from './marks'
 import { useIntegrations } from './queries'
 import { detailText } from './words'
 
@@ -47,14 +49,18 @@ function List({ cluster }: { cluster: Cluster }) {
 const searchText = ({ name, sources, targets }: IntegrationSummary): string =>
   [name, ...[...sources, ...targets].flatMap((one) => [typeText(one), one.connection, detailText(one)])].join(' ')
 
+const columns = (): SortedColumn<IntegrationSummary>[] => [
+  { id: 'name', title: t('column.name'), value: (one) => one.name },
+  { id: 'state', title: t('integrations.state'), value: integrationStateText },
+  { id: 'last', title: t('integrations.last'), value: (one) => one.last && Date.parse(one.last.started) },
+  ...countNames.map((id): SortedColumn<IntegrationSummary> => ({ id, title: t(`integrations.${id}`), align: 'right', value: (one) => (one.outdated ? undefined : one.total[id]) })),
+]
+
 function Table({ cluster, items }: { cluster: Cluster; items: IntegrationSummary[] }) {
   return (
-    <table className="plain">
-      <thead>
-        <tr><th>{t('column.name')}</th><th>{t('integrations.state')}</th><th>{t('integrations.last')}</th><CountHeads /><th><span className="sr">{t('integrations.actions')}</span></th></tr>
-      </thead>
-      <tbody>{items.map((one) => <Row key={one.name} cluster={cluster} of={one} />)}</tbody>
-    </table>
+    <SortedTable rows={items} columns={columns()} actions>
+      {(sorted) => sorted.map((one) => <Row key={one.name} cluster={cluster} of={one} />)}
+    </SortedTable>
   )
 }
 

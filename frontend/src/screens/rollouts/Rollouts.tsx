@@ -4,6 +4,7 @@ import { Layers } from 'lucide-react'
 import { useRollouts } from '../../api/rollouts'
 import type { Cluster, Rollout } from '../../api/types'
 import { PlainList } from '../../shared/list/PlainList'
+import { type SortedColumn, SortedTable } from '../../shared/list/SortedTable'
 import { href, type Route } from '../../shared/router/router'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
@@ -40,6 +41,17 @@ export default function Rollouts({ clusters, route }: { clusters: Cluster[]; rou
   )
 }
 
+const kindOf = (rollout: Rollout): string => t(rollout.source ? 'rollout.promotion' : 'place.upgrade')
+const completedOf = (rollout: Rollout): number => rollout.targets.filter((target) => target.state === 'done').length
+
+const columnsOf = (runs: ReadonlyMap<string, unknown>): SortedColumn<Rollout>[] => [
+  { id: 'name', title: t('column.name'), value: (one) => one.name },
+  { id: 'kind', title: t('column.kind'), value: kindOf },
+  { id: 'state', title: t('column.state'), value: (one) => t(`rollout.summary.${summaryOf(one, runs.has(one.id))}`) },
+  { id: 'completed', title: t('rollout.completed'), value: completedOf },
+  { id: 'created', title: t('rollout.created'), value: (one) => Date.parse(one.created) },
+]
+
 function RolloutList({ rollouts }: { rollouts: Rollout[] }) {
   const runs = useRuns()
   const promote = <Button component="a" href={href(['compare'])}>{t('rollout.newPromotion')}</Button>
@@ -51,23 +63,20 @@ function RolloutList({ rollouts }: { rollouts: Rollout[] }) {
       </PageHeader>
       <PlainList rows={rollouts} text={(one) => one.name} empty={<Blank icon={Layers} title={t('rollout.empty')} help={t('rollout.empty.help')}>{promote}</Blank>}>
         {(found) => (
-          <table className="plain">
-            <thead><tr><th>{t('column.name')}</th><th>{t('column.kind')}</th><th>{t('column.state')}</th><th>{t('rollout.completed')}</th><th>{t('rollout.created')}</th></tr></thead>
-            <tbody>
-              {found.map((one) => {
-                const summary = summaryOf(one, runs.has(one.id))
-                return (
-                  <tr key={one.id}>
-                    <td><a href={href(['rollouts', one.id])}>{one.name}</a></td>
-                    <td>{t(one.source ? 'rollout.promotion' : 'place.upgrade')}</td>
-                    <td><StatusBadge tone={toneOf(summary)} label={t(`rollout.summary.${summary}`)} /></td>
-                    <td>{t('home.nodesOf', { n: one.targets.filter((target) => target.state === 'done').length, of: one.targets.length })}</td>
-                    <td><Ago at={one.created} /></td>
-                  </tr>
-                )
-              })}
-            </tbody>
-          </table>
+          <SortedTable rows={found} columns={columnsOf(runs)}>
+            {(sorted) => sorted.map((one) => {
+              const summary = summaryOf(one, runs.has(one.id))
+              return (
+                <tr key={one.id}>
+                  <td><a href={href(['rollouts', one.id])}>{one.name}</a></td>
+                  <td>{kindOf(one)}</td>
+                  <td><StatusBadge tone={toneOf(summary)} label={t(`rollout.summary.${summary}`)} /></td>
+                  <td>{t('home.nodesOf', { n: completedOf(one), of: one.targets.length })}</td>
+                  <td><Ago at={one.created} /></td>
+                </tr>
+              )
+            })}
+          </SortedTable>
         )}
       </PlainList>
     </div>

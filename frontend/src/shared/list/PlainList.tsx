@@ -10,7 +10,7 @@ interface PlainListProps<Row> {
   /** What the search looks at. */
   text: (row: Row) => string
   empty: ReactNode
-  /** Renders the matching rows as a `<table className="plain">`. */
+  /** Renders the matching rows as a `SortedTable`. */
   children: (found: Row[]) => ReactNode
 }
 

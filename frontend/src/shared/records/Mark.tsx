@@ -1,20 +1,32 @@
 import type { ReactNode } from 'react'
 import type { IntegrationSummary } from '../../api/types'
 import { optionalText } from '../../text'
-import { StatusBadge, type Tone } from '../ui/Status'
+import { StatusBadge, type Tone, toneText } from '../ui/Status'
 
 const tones: Readonly<Record<string, Tone>> = { active: 'ok', done: 'ok', running: 'running', paused: 'paused', blocked: 'critical', failed: 'critical', interrupted: 'warning' }
 
+const stateText = (state: string): string => optionalText(`integrations.state.${state}`) ?? state
+
 /** The state of an integration or of a run. */
 export function Mark({ state }: { state: string }): ReactNode {
-  return <StatusBadge tone={tones[state] ?? 'stopped'} label={optionalText(`integrations.state.${state}`) ?? state} />
+  return <StatusBadge tone={tones[state] ?? 'stopped'} label={stateText(state)} />
 }
 
 type Condition = Pick<IntegrationSummary, 'state' | 'missing' | 'failed' | 'unresolved' | 'model_error'>
 
-/** The state of an integration. An active one is healthy only if none of its input awaits a person. */
+/** An active integration is healthy only if none of its input awaits a person. */
+function problemOf({ state, missing, failed, unresolved, model_error: invalid }: Condition): Tone | undefined {
+  if (state !== 'active') return undefined
+  if (missing || failed) return 'critical'
+  return unresolved > 0 || invalid ? 'warning' : undefined
+}
+
+export function integrationStateText(of: Condition): string {
+  const problem = problemOf(of)
+  return problem ? toneText(problem) : stateText(of.state)
+}
+
 export function IntegrationMark({ of }: { of: Condition }): ReactNode {
-  if (of.state !== 'active') return <Mark state={of.state} />
-  if (of.missing || of.failed) return <StatusBadge tone="critical" />
-  return of.unresolved > 0 || of.model_error ? <StatusBadge tone="warning" /> : <Mark state={of.state} />
+  const problem = problemOf(of)
+  return problem ? <StatusBadge tone={problem} /> : <Mark state={of.state} />
 }
