@@ -189,7 +189,7 @@ async function logs(kit, cid) {
     await look('logs')
   })
   await step('a component logs more when it is told to', async () => {
-    await button('Levels…').click()
+    await kit.choose('Levels…')
     const dialog = page.getByRole('dialog')
     await dialog.getByPlaceholder('Component').fill('mesh')
     await dialog.getByRole('button', { name: 'Add', exact: true }).click()

@@ -176,7 +176,7 @@ async function repairing({ page, step, at, look, button, row, deploy, reaches, s
   })
 }
 
-async function migrating({ page, step, at, look, button, row, reaches, stored, open, choose, close }) {
+async function migrating({ page, step, at, look, button, more, row, reaches, stored, open, choose, close }) {
   await step('a migration shows which runs can move before it moves them', async () => {
     const { hash } = await stored(4717)
     await at('/workflows?state=waiting')
@@ -193,7 +193,7 @@ async function migrating({ page, step, at, look, button, row, reaches, stored, o
   })
   await step('a canceled run is undone', async () => {
     await open(4716)
-    await button('Cancel and undo').click()
+    await (await more('Cancel and undo')).click()
     await page.getByLabel('Reason').fill('ordered twice')
     await button('Cancel run').click()
     assert.deepEqual(undone(await reaches(4716, 'cancelled')), ['shop.release'])

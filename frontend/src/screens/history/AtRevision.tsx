@@ -32,12 +32,16 @@ export default function AtRevision({ cluster, revision }: { cluster: Cluster; re
   const columns = useMemo(() => columnsOf(kinds, setShown), [kinds])
   return (
     <div className="page full">
-      <PageHeader title={t('state.title', { n: revision })} help={about.data && <>{about.data.actor}, <At at={about.data.at} />{about.data.reason && ` · ${about.data.reason}`}</>}>
+      <PageHeader
+        title={t('state.title', { n: revision })} help={about.data && <>{about.data.actor}, <At at={about.data.at} />{about.data.reason && ` · ${about.data.reason}`}</>}
+        menu={[
+          { title: t('history.compareNow'), to: href(['c', cluster.id, 'history', 'compare'], { from: String(revision) }) },
+          may(cluster, 'developer') && { title: t('history.go'), run: () => setBack(true), danger: true },
+        ]}
+      >
         {revision > 1 && <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision - 1)])}>{t('state.before')}</Button>}
         <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision + 1)])}>{t('state.after')}</Button>
         <Button variant="default" onClick={() => setOwn(true)}>{t('state.own')}</Button>
-        <Button component="a" variant="default" href={href(['c', cluster.id, 'history', 'compare'], { from: String(revision) })}>{t('history.compareNow')}</Button>
-        {may(cluster, 'developer') && <Button variant="default" onClick={() => setBack(true)}>{t('history.go')}</Button>}
       </PageHeader>
       <Shown of={state}>
         {(found) => <DataTable name="state" label={t('state.title', { n: revision })} rows={found.definitions} columns={columns} id={id} text={text} empty={<Blank title={t('state.empty')} />} />}

@@ -74,9 +74,9 @@ function Head({ cluster, job, ask }: { cluster: Cluster; job: Job; ask: Ask }) {
         </>
       )}
       command={{ cluster, words: () => [['next', name], ['runs', name]] }}
+      menu={[acts && { title: t('jobs.backfill'), run: () => ask({ act: 'backfill', job }) }]}
     >
       <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'job', name], { tab: 'form' })}>{t(may(cluster, 'developer') ? 'jobs.edit' : 'jobs.definition')}</Button>
-      {acts && <Button variant="default" onClick={() => ask({ act: 'backfill', job })}>{t('jobs.backfill')}</Button>}
       {pauses && <Button variant="default" onClick={() => ask({ act: 'pause', name })}>{t('jobs.pause')}</Button>}
       {acts && <Button onClick={() => ask({ act: 'run', job })}>{t('jobs.runNow')}</Button>}
     </PageHeader>

@@ -65,9 +65,10 @@ function Head({ cluster, schedule, any, ask }: { cluster: Cluster; schedule: Sch
     ...(pauses ? [{ title: t('jobs.pauseAll'), run: () => ask({ act: 'pause' }) }] : []),
   ])
   return (
-    <PageHeader title={t('place.jobs')} help={t('jobs.help')} command={{ cluster, words: ['jobs'] }}>
-      {any && <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'job'])}>{t('jobs.definitions')}</Button>}
-      {pauses && <Button variant="default" onClick={() => ask({ act: 'pause' })}>{t('jobs.pauseAll')}</Button>}
+    <PageHeader
+      title={t('place.jobs')} help={t('jobs.help')} command={{ cluster, words: ['jobs'] }}
+      menu={[pauses && { title: t('jobs.pauseAll'), run: () => ask({ act: 'pause' }) }, any && { title: t('jobs.definitions'), to: href(['c', cluster.id, 'd', 'job']) }]}
+    >
       {writes && any && <Button component="a" href={make} data-new>{t('jobs.new')}</Button>}
     </PageHeader>
   )

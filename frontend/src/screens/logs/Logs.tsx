@@ -45,11 +45,13 @@ export default function LogsScreen({ cluster, route: { query } }: { cluster: Clu
       <PageHeader
         title={t('place.logs')}
         help={t('logs.help')}
+        menu={[
+          may(cluster, 'developer') && { title: t('logs.levels'), run: () => setLeveling(true) },
+          lines.length > 0 && { title: t('action.copy'), run: () => void copyText(text()) },
+          lines.length > 0 && { title: t('action.save'), run: () => saveText(`${cluster.name}.log`, text()) },
+        ]}
         command={{ cluster, words: ['logs', follow && !filter.to && '--follow', ...(['node', 'cid', 'level', 'component', 'service'] as const).flatMap((name) => (filter[name] ? ['--' + name, filter[name]] : []))] }}
       >
-        {may(cluster, 'developer') && <Button variant="default" onClick={() => setLeveling(true)}>{t('logs.levels')}</Button>}
-        <Button variant="default" disabled={lines.length === 0} onClick={() => void copyText(text())}>{t('action.copy')}</Button>
-        <Button variant="default" disabled={lines.length === 0} onClick={() => saveText(`${cluster.name}.log`, text())}>{t('action.save')}</Button>
         {!filter.to && <Button variant="default" aria-pressed={!follow} onClick={turn}>{t(follow ? 'logs.pause' : 'logs.follow')}</Button>}
       </PageHeader>
       <Filters cluster={cluster} filter={filter} components={components} put={put} />

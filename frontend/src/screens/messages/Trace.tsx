@@ -53,8 +53,8 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
         title={message ? titleOf(message) : t('trace.title')}
         help={<div className="quiet small row wrap"><span>{t('error.cid')} <code>{cid}</code></span><button type="button" className="link" onClick={() => void copyText(cid)}>{t('action.copy')}</button></div>}
         command={{ cluster, words: ['trace', cid] }}
+        menu={[{ title: t('trace.logs'), to: logsAt(cluster.id, { cid }) }]}
       >
-        <Button variant="default" component="a" href={logsAt(cluster.id, { cid })}>{t('trace.logs')}</Button>
         {message?.workflow && message.run && <Button component="a" href={runAt(cluster.id, message.workflow, message.run)}>{t('workflows.open')}</Button>}
         {resendable && needsAction(message) && <Button variant="default" onClick={() => setDiscarding(message.id)}>{t('messages.discard')}</Button>}
         {resendable && isCorrectable(message) && !(hasOwnRemedy && message.records) && <Button variant={correctsMessage ? 'filled' : 'default'} onClick={() => setCorrecting(message.id)}>{t('correct.open')}</Button>}

@@ -24,13 +24,16 @@ export function RunPage({ cluster, workflow, id }: { cluster: Cluster; workflow:
   const [intent, setIntent] = useState<Intent>()
   const missing = query.isError && problemOf(query.error).status === 404
   const run = missing ? undefined : query.data
+  const runs = run ? [run] : []
+  const actions = (verbs: string[]) =>
+    offered(cluster, runs).filter((verb) => verbs.includes(verb)).map((verb) => ({ title: t(`workflows.action.${verb}`), run: () => setIntent({ preset: { verb }, runs }) }))
   return (
     <div className="page">
-      <PageHeader title={id} status={run && <RunState run={run} />} command={run && { cluster, words: ['workflow', 'show', workflow, id] }}>
-        {run && <Button variant="default" component="a" href={messagesAt(cluster.id, { key: `run=${id}` })}>{t('place.messages')}</Button>}
-        {run && offered(cluster, [run]).filter((verb) => ['signal', 'rerun', 'migrate', 'cancel', 'close'].includes(verb)).map((verb) => (
-          <Button key={verb} variant="default" onClick={() => setIntent({ preset: { verb }, runs: [run] })}>{t(`workflows.action.${verb}`)}</Button>
-        ))}
+      <PageHeader
+        title={id} status={run && <RunState run={run} />} command={run && { cluster, words: ['workflow', 'show', workflow, id] }}
+        menu={[run && { title: t('place.messages'), to: messagesAt(cluster.id, { key: `run=${id}` }) }, ...actions(['cancel', 'close']).map((action) => ({ ...action, danger: true }))]}
+      >
+        {actions(['signal', 'rerun', 'migrate']).map((action) => <Button key={action.title} variant="default" onClick={action.run}>{action.title}</Button>)}
       </PageHeader>
       {missing
         ? <Blank title={t('workflows.gone')}><p className="quiet">{t('workflows.gone.help')}</p><a href={href(['c', cluster.id, 'workflows'])}>{t('place.workflows')}</a></Blank>

@@ -29,9 +29,11 @@ export function Saved({ cluster, outcome, onRestart }: { cluster: Cluster; outco
   const known = security && typeof key === 'string' ? { name: security.name, secret: key } : undefined
   return (
     <div className="page">
-      <PageHeader title={t(saved.inactive.length === 0 ? 'guide.ready' : 'builder.inactive', { name })} titleRef={heading}>
+      <PageHeader
+        title={t(saved.inactive.length === 0 ? 'guide.ready' : 'builder.inactive', { name })} titleRef={heading}
+        menu={[{ title: t('guide.flow'), to: href(['c', cluster.id, 'flow'], { focus: `service/${saved.service}` }) }]}
+      >
         {onRestart && <Button variant="default" onClick={onRestart}>{t('guide.another')}</Button>}
-        <Button variant="default" component="a" href={href(['c', cluster.id, 'flow'], { focus: `service/${saved.service}` })}>{t('guide.flow')}</Button>
         <Button component="a" href={href(['c', cluster.id, 'integrations', name])}>{t('builder.open')}</Button>
       </PageHeader>
       {saved.inactive.map((problem) => <div key={problem} className="box warn" role="alert">{problem}</div>)}
