@@ -180,7 +180,7 @@ async function german({ page, step, look, at }) {
 }
 
 async function logs(kit, cid) {
-  const { page, step, look, at, button, api } = kit
+  const { page, step, look, at, api } = kit
   await step('the log has its lines, and follows', async () => {
     await at(`/logs?cid=${cid}`)
     await page.locator('.log-line').getByRole('link', { name: cid }).first().waitFor()

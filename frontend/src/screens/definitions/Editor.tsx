@@ -2,7 +2,7 @@
 import { Button, TextInput } from '@mantine/core'
 import { Search } from 'lucide-react'
 import { type Dispatch, lazy, type ReactNode, type SetStateAction, Suspense, useState } from 'react'
-import { getAt, setAt } from '../../api/pointer'
+import { setAt } from '../../api/pointer'
 import { may, writerOf } from '../../api/role'
 import { Warnings } from '../../shared/changes/Warnings'
 import { withTcpPreset } from '../../shared/connections/tcpPreset'
@@ -28,7 +28,7 @@ import { useNames } from '../../shared/form/names'
 import { Review } from './Review'
 import { nameFault } from './save'
 import { useSoapForm } from './soapForm'
-import { SystemChoice } from './SystemChoice'
+import { useSystemChoice } from './SystemChoice'
 import { type Edit, type Subject, useEdit } from './useEdit'
 import { useSaving } from './useSaving'
 import { ChangedBy } from './Writer'
@@ -114,8 +114,6 @@ export function Draft({ cluster, kind, fields, stored, defaults, view, edit, set
   const names = useNames(cluster)
   const { Beside, offers } = (view === 'form' && aids[kind.name]) || {}
   const [search, setSearch] = useState('')
-  const [system, setSystem] = useState<'open' | 'chosen' | 'given'>(asksSystem ? 'open' : 'given')
-  if (system === 'open' && view === 'yaml') setSystem('given')
   const searchable = view === 'form' && fields.some((field) => field.advanced)
   const parts: FormContext = {
     search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, warnings: warningsAt, readOnly: !writes, names, offers, idPrefix,
@@ -130,21 +128,15 @@ export function Draft({ cluster, kind, fields, stored, defaults, view, edit, set
   }
   const { soap, ...generic } = useSoapForm(kind.name, fields, parts)
   const shown = useDeviceForm(cluster, kind, !stored, generic)
-  const systems = system === 'open' && shown.fields.find(isType)
-  if (systems) {
-    const choose = (chosen: string) => {
-      if (chosen !== (getAt(spec, [systems.name]) ?? systems.default)) shown.form.change([systems.name], chosen)
-      setSystem('chosen')
-    }
-    return <SystemChoice type={systems} onChoose={choose} />
-  }
+  const system = useSystemChoice(asksSystem, view, shown)
+  if (system.question) return system.question
   const nameId = `${idPrefix ?? ''}name`
   // The type comes first, because it decides what else the form asks for.
   const type = view === 'form' && !parts.search ? fields.find(isType) : undefined
   const name = !stored && !defaults && (
     <div className="field definition-name">
       <label className="label" htmlFor={nameId}>{t('column.name')}</label>
-      <TextInput id={nameId} value={edit.name} autoFocus={system === 'chosen' || !fields.some(isType)} error={faults.find((fault) => fault.pointer === nameFault)?.message} onChange={(event) => onName(event.currentTarget.value)} />
+      <TextInput id={nameId} value={edit.name} autoFocus={system.chosen || !fields.some(isType)} error={faults.find((fault) => fault.pointer === nameFault)?.message} onChange={(event) => onName(event.currentTarget.value)} />
     </div>
   )
   const wsdl = soap && writes && <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense>

@@ -1,9 +1,12 @@
 // The first step of a new connection: the system that it connects to.
 import { Button } from '@mantine/core'
 import { Cpu, Database, Folder, Globe, Inbox, Mail, Plug } from 'lucide-react'
-import type { ReactNode } from 'react'
+import { type ReactNode, useState } from 'react'
+import { getAt } from '../../api/pointer'
+import type { FormContext } from '../../shared/form/context'
 import { labelOf } from '../../shared/form/labels'
 import type { Field } from '../../shared/form/model'
+import { isType } from '../../shared/form/order'
 import { t } from '../../text'
 
 const groups = [
@@ -17,8 +20,21 @@ const groups = [
 
 const grouped = new Set<string>(groups.flatMap((group) => group.types))
 
+/** `question` replaces the form until the user chooses a system or opens the YAML. */
+export function useSystemChoice(asks: boolean, view: 'form' | 'yaml', { fields, form }: { fields: Field[]; form: FormContext }): { question: ReactNode; chosen: boolean } {
+  const [state, setState] = useState<'open' | 'chosen' | 'given'>(asks ? 'open' : 'given')
+  if (state === 'open' && view === 'yaml') setState('given')
+  const type = fields.find(isType)
+  if (state !== 'open' || !type) return { question: undefined, chosen: state === 'chosen' }
+  const choose = (system: string) => {
+    if (system !== (getAt(form.spec, [type.name]) ?? type.default)) form.change([type.name], system)
+    setState('chosen')
+  }
+  return { question: <SystemChoice type={type} onChoose={choose} />, chosen: false }
+}
+
 /** Offers the options of the field `type`. Those of a newer cluster come last. */
-export function SystemChoice({ type, onChoose }: { type: Field; onChoose: (system: string) => void }): ReactNode {
+function SystemChoice({ type, onChoose }: { type: Field; onChoose: (system: string) => void }): ReactNode {
   const options = type.options ?? []
   const offered = [
     ...groups.map((group) => ({ ...group, types: group.types.filter((one) => options.includes(one)) })),
