@@ -150,7 +150,11 @@ func (l *leader) handleLost(r *run, reason string, onWritten func()) {
 	r.lostAttempts++
 	r.uncountedAttempts++
 	l.emit(EventLost, r, reason)
-	if r.job.spec.Lost == "again" && r.lostAttempts < maxLostAttempts && !r.job.deleted && r.abortReason == "" {
+	repeated := r.job.spec.Lost == "again" && r.lostAttempts < maxLostAttempts && !r.job.deleted && r.abortReason == ""
+	if r.job.builtin == nil {
+		l.log.WarnContext(l.ctx, "outcome of a job run is unknown", "job", r.Name, "run", r.ID, "attempt", r.Attempt, "reason", reason, "repeated", repeated)
+	}
+	if repeated {
 		r.Reason = reason
 		l.enqueue(r, time.Time{})
 		l.save(r, onWritten)

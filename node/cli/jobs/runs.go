@@ -97,7 +97,7 @@ func runTable(o *screen.Screen, page client.List[client.Run]) {
 	var rows [][]screen.Cell
 	for _, r := range page.Items {
 		rows = append(rows, screen.Row(
-			r.Planned, r.Job, screen.Styled(runStyle(r.State), runWord(r.State)), screen.Pick(r.Origin == "hand", "manual", r.Origin), screen.OrDash(r.Node),
+			r.Planned, r.Job, screen.Styled(runStyle(r.State), runWord(r.State)), screen.Pick(r.Origin == "hand", "manual", r.Origin), nodeAndAttempt(r),
 			screen.Styled(screen.StyleIf(r.Late, screen.Yellow), screen.FormatMillis(r.DelayMS)), screen.Millis(r.TookMS), screen.OrDash(r.Reason),
 		))
 	}
@@ -105,6 +105,14 @@ func runTable(o *screen.Screen, page client.List[client.Run]) {
 	if page.Next != "" {
 		o.Line("next page:  --before %s", screen.Quote(page.Next))
 	}
+}
+
+// nodeAndAttempt shows that a run was repeated, which its state does not.
+func nodeAndAttempt(r client.Run) string {
+	if r.Attempt > 1 {
+		return fmt.Sprintf("%s (attempt %d)", screen.OrDash(r.Node), r.Attempt)
+	}
+	return screen.OrDash(r.Node)
 }
 
 // runWord is a state as people read it.
