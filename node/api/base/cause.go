@@ -136,6 +136,7 @@ const (
 	CauseReferenceMissing    = "reference_missing"
 	CauseNullRejected        = "null_rejected"
 	CauseCheckFailed         = "check_failed"
+	CauseConnectionReadOnly  = "connection_read_only" // its settings do not allow writes
 )
 
 // The causes of the desktop app's failures to reach a cluster, in addition to those of remote systems.

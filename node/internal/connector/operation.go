@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"reflect"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 )
 
@@ -110,5 +111,12 @@ func Do[L any, A Arguments, R any](name, help string, run func(ctx context.Conte
 func WrongArgs(operation, connection string, err error) *service.Error {
 	e := service.Errorf(http.StatusInternalServerError, service.CodeArguments, "invalid arguments for %s: %v", operation, err)
 	e.Details = map[string]any{"connection": connection}
+	return e
+}
+
+// ReadOnly is the error of a write to a connection on which the named setting is off.
+func ReadOnly(operation, connection, setting string) *service.Error {
+	e := WrongArgs(operation, connection, fmt.Errorf("the connection is read-only; set %s=true to allow writes", setting))
+	e.Diagnosis = base.NewCause(base.CauseConnectionReadOnly)
 	return e
 }

@@ -19,6 +19,7 @@ export const causes = {
   'cause.column_missing': 'Eine Spalte existiert nicht. Vergleichen Sie die Felder mit der Tabelle.',
   'cause.connection_down': 'Nachrichten warten, bis {connection} wieder verfügbar ist.',
   'cause.connection_lost': 'Der Server hat die Verbindung beendet. Prüfen Sie Port, TLS-Einstellung und ob er läuft.',
+  'cause.connection_read_only': 'Die Verbindung darf nur lesen. Erlauben Sie in ihren Einstellungen das Schreiben.',
   'cause.connection_refused': 'Unter dieser Adresse nimmt nichts Verbindungen an. Prüfen Sie den Port und ob der Server läuft.',
   'cause.credentials_rejected': 'Der Server lehnt die Zugangsdaten ab. Prüfen Sie diese und ob das Konto gesperrt ist.',
   'cause.database_missing': 'Die Datenbank existiert nicht, oder das Konto darf sie nicht öffnen. Prüfen Sie ihren Namen.',

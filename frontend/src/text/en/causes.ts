@@ -18,6 +18,7 @@ export const causes = {
   'cause.column_missing': 'A column does not exist. Compare the fields with the table.',
   'cause.connection_down': 'Messages wait until {connection} is available again.',
   'cause.connection_lost': 'The server closed the connection. Check that it is running, and check the port and the TLS setting.',
+  'cause.connection_read_only': 'The connection is read-only. Turn on “Allow writes” in its settings.',
   'cause.connection_refused': 'Nothing accepts connections at this address. Check that the server is running, and check the port.',
   'cause.credentials_rejected': 'The server rejects the credentials. Check them, and that the account is not locked.',
   'cause.database_missing': 'The database does not exist, or the account may not open it. Check its name.',

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/connector/modbus"
@@ -177,7 +178,10 @@ func TestRejectedBeforeSending(t *testing.T) {
 		t.Errorf("the device got %d requests", requests.Load())
 	}
 	b, _ = device(t, `"allow":["127.0.0.1"]`, nil)
-	b.Refused("modbus.write", writeOne, service.CodeArguments, "read-only")
+	refused := b.Refused("modbus.write", writeOne, service.CodeArguments, "read-only")
+	if cause := connector.Classify(refused); !cause.Is(base.CauseConnectionReadOnly) {
+		t.Errorf("the cause is %v, want %s", cause, base.CauseConnectionReadOnly)
+	}
 	b, _ = device(t, `"allow":[]`, nil)
 	if got, err := b.Do(t.Context(), "modbus.read", readSeven); err == nil || connectortest.Detail(err, "step") != "TCP" || !strings.Contains(err.Message, "allow") {
 		t.Errorf("got %s, %v; want the address to be blocked", got, err)

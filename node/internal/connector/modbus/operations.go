@@ -167,7 +167,7 @@ type writeResult struct{}
 
 func write(ctx context.Context, l *link, c *service.Call, a *writeArgs) (writeResult, error) {
 	if !l.Writable {
-		return writeResult{}, connector.WrongArgs(writeOp, a.Connection, errors.New("the connection is read-only; set modbus.writable=true to allow writes"))
+		return writeResult{}, connector.ReadOnly(writeOp, a.Connection, "modbus.writable")
 	}
 	r := a.register
 	data, err := r.encode(a.Values, cmp.Or(r.order, l.Order))

@@ -95,7 +95,7 @@ type writeResult struct{}
 
 func write(ctx context.Context, l *link, c *service.Call, a *writeArgs) (writeResult, error) {
 	if !l.Writable {
-		return writeResult{}, connector.WrongArgs(writeOp, a.Connection, errors.New("the connection is read-only; set opcua.writable=true to allow writes"))
+		return writeResult{}, connector.ReadOnly(writeOp, a.Connection, "opcua.writable")
 	}
 	value, err := a.variant(ctx, l)
 	if err != nil {

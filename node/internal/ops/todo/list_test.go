@@ -13,10 +13,12 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrations"
 	todowire "signalbox.internal/node/wire/todo"
 	"signalbox.internal/node/wire/workflows"
@@ -199,6 +201,18 @@ func TestMessagesOfAnOutcomeAreNotListedAgain(t *testing.T) {
 			t.Errorf("with the sample %s, the messages are %+v, want only the other", sample.CID, item.Messages)
 		}
 	}
+}
+
+func TestReadOnlyConnectionNeedsNoCodeChange(t *testing.T) {
+	t.Parallel()
+	s := emptySources(t, nil)
+	sample := api.Message{Service: "set", Code: service.CodeArguments}
+	s.setGroups(api.FailureGroups{Items: []api.FailureGroup{{Cause: "arguments", Count: 1, Sample: sample}}})
+	wantItems(t, s, "failed_messages fix set 1")
+
+	sample.Diagnosis = base.NewCause(base.CauseConnectionReadOnly)
+	s.setGroups(api.FailureGroups{Items: []api.FailureGroup{{Cause: "arguments", Count: 1, Sample: sample}}})
+	wantItems(t, s, "failed_messages resend set 1")
 }
 
 func TestRecordsOfAChangedInputAreNotListedAgain(t *testing.T) {

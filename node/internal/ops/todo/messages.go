@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 	todowire "signalbox.internal/node/wire/todo"
@@ -123,7 +124,11 @@ func actionFor(m api.Message) string {
 	inCode := []string{service.CodeInternal, service.CodeOutput, service.CodeStack, service.CodeMemory, service.CodeOperation, service.CodeArguments}
 	inData := []int{http.StatusBadRequest, http.StatusUnprocessableEntity}
 	switch {
-	case m.Orphaned, slices.Contains(inCode, m.Code):
+	case m.Orphaned:
+		return todowire.ActionFix
+	case m.Diagnosis.Is(base.CauseConnectionReadOnly): // a setting must change, not the code
+		return todowire.ActionResend
+	case slices.Contains(inCode, m.Code):
 		return todowire.ActionFix
 	case slices.Contains(inData, m.Status):
 		return todowire.ActionCorrect
