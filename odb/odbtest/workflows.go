@@ -206,6 +206,7 @@ func workflowQueries(t *testing.T, w *workflows) {
 	}
 	c[0].DueIn, c[1].DueIn, c[2].DueIn = new(-time.Hour), new(-time.Hour), new(time.Hour)
 	c[1].Run.Reason, c[1].Run.Step, c[3].Run.Workflow, c[4].Run.Hash, c[4].Run.ID = "bug", "charge", "refund", "h", `Ä_50%!\`
+	c[1].Run.Hash = "g"
 	w.changeRuns(c[:4]...)
 	w.changeRuns(c[4])
 	w.selects(odb.WorkflowQuery{}, 4, 3, 2, 1, 0)
@@ -213,6 +214,8 @@ func workflowQueries(t *testing.T, w *workflows) {
 	w.selects(odb.WorkflowQuery{Step: "charge"}, 1)
 	w.selects(odb.WorkflowQuery{Reason: "bug"}, 1)
 	w.selects(odb.WorkflowQuery{Hash: "h"}, 4)
+	w.selects(odb.WorkflowQuery{Workflow: c[1].Run.Workflow, Step: "charge", Reason: "bug", Hash: "g"}, 1)
+	w.selects(odb.WorkflowQuery{Workflow: c[1].Run.Workflow, Step: "charge", Reason: "bug", Hash: "h"})
 	w.selects(odb.WorkflowQuery{States: []odb.WorkflowState{odb.WorkflowWaiting, odb.WorkflowDone}}, 3, 2, 0)
 	w.selects(odb.WorkflowQuery{OverdueBy: time.Minute}, 0)
 	w.selects(odb.WorkflowQuery{OverdueBy: 2 * time.Hour})

@@ -300,6 +300,7 @@ const (
 	unfinishedWorkflowRuns
 	readWorkflowRun
 	listWorkflowRuns
+	listWorkflowGroup
 	countWorkflowRuns
 	countFoundWorkflows
 	countOverdueWorkflows

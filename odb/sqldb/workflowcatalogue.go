@@ -9,6 +9,8 @@ const (
 	workflowSearch     = `LOWER(id) LIKE LOWER(?) ESCAPE '!'`
 	workflowUnfinished = `state IN ('running', 'waiting', 'parked', 'paused')`
 	workflowExpired    = `state IN ('done', 'failed', 'cancelled') AND due_us = 0 AND updated_us < ?` //nolint:misspell // see odb.WorkflowCancelled
+	workflowPageStart  = `state = ? AND started_us <= ? AND (started_us < ? OR run_key < ?)`
+	workflowPageEnd    = ` AND (1 = ? OR due_us BETWEEN 1 AND ?) AND ` + workflowSearch + ` ORDER BY started_us DESC, run_key DESC {LIMIT}`
 	workflowEventKey   = ` WHERE run_key = ? AND seq = ?`
 
 	insertWorkflowRuns = `INSERT INTO odb_workflow_run (run_key, id, workflow, state, step, reason, hash, version, event_count,
@@ -51,9 +53,10 @@ func workflowTexts() map[statement]sqlText {
 
 		readWorkflowRun: {all: `SELECT ` + workflowColumns + `, r.event_count, {NOW}, e.seq, e.body
 			FROM odb_workflow_run r LEFT JOIN odb_workflow_event e ON e.run_key = r.run_key WHERE r.run_key = ?`},
-		listWorkflowRuns: workflowScan(workflowColumns, "odb_workflow_start", `state = ? AND started_us <= ? AND (started_us < ? OR run_key < ?)
-			AND (1 = ? OR workflow = ?) AND (1 = ? OR step = ?) AND (1 = ? OR reason = ?) AND (1 = ? OR hash = ?)
-			AND (1 = ? OR due_us BETWEEN 1 AND ?) AND `+workflowSearch+` ORDER BY started_us DESC, run_key DESC {LIMIT}`),
+		listWorkflowRuns: workflowScan(workflowColumns, "odb_workflow_start", workflowPageStart+`
+			AND (1 = ? OR workflow = ?) AND (1 = ? OR step = ?) AND (1 = ? OR reason = ?) AND (1 = ? OR hash = ?)`+workflowPageEnd),
+		listWorkflowGroup: workflowScan(workflowColumns, "odb_workflow_status", workflowPageStart+`
+			AND workflow = ? AND step = ? AND reason = ? AND hash = ?`+workflowPageEnd),
 		countWorkflowRuns:   workflowScan(workflowCounts, "odb_workflow_status", `state = ?`+workflowGroups),
 		countFoundWorkflows: workflowScan(workflowCounts, "odb_workflow_status", `state = ? AND `+workflowSearch+workflowGroups),
 		countOverdueWorkflows: workflowScan(workflowCounts, "odb_workflow_due",

@@ -93,13 +93,12 @@ func (db *DB) ListWorkflowRuns(ctx context.Context, q odb.WorkflowQuery) (runs [
 func (t *durableTx) workflowPage(q odb.WorkflowQuery) (runs []odb.WorkflowRun, err error) {
 	before, limit := cmp.Or(micros(q.AfterStarted), math.MaxInt64), pageSize(q.Limit, odb.MaxBatch)
 	args := []any{nil, before, before, orNone(q.AfterKey)}
-	for _, filter := range []string{q.Workflow, q.Step, q.Reason, q.Hash} {
-		args = append(args, flag(filter == ""), orNone(filter))
-	}
+	s, filters := statusFilters(q)
+	args = append(args, filters...)
 	args = append(args, flag(q.OverdueBy == 0), t.now-q.OverdueBy.Microseconds()-1, containing(q.Search), limit)
 	for _, state := range t.selectedStates(q) {
 		args[0] = string(state)
-		err := t.each(listWorkflowRuns, args, func(rows *sql.Rows) error {
+		err := t.each(s, args, func(rows *sql.Rows) error {
 			r, err := scanWorkflowRun(rows)
 			runs = append(runs, r)
 			return err
@@ -112,6 +111,19 @@ func (t *durableTx) workflowPage(q odb.WorkflowQuery) (runs []odb.WorkflowRun, e
 		return cmp.Or(b.Started.Compare(a.Started), strings.Compare(b.Key, a.Key))
 	})
 	return runs[:min(len(runs), int(limit))], nil
+}
+
+// statusFilters returns the statement for q and its arguments for the status. A query that names a whole status
+// reads only the runs that have it. Any other scans the runs of a state, newest first, until its page is full.
+func statusFilters(q odb.WorkflowQuery) (s statement, args []any) {
+	filters := []string{q.Workflow, q.Step, q.Reason, q.Hash}
+	if !slices.Contains(filters, "") {
+		return listWorkflowGroup, []any{q.Workflow, q.Step, q.Reason, q.Hash}
+	}
+	for _, filter := range filters {
+		args = append(args, flag(filter == ""), orNone(filter))
+	}
+	return listWorkflowRuns, args
 }
 
 func (t *durableTx) readWorkflowBodies(runs []odb.WorkflowRun) error {

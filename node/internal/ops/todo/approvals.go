@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/runtime/workflow"
 	todowire "signalbox.internal/node/wire/todo"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/textlimit"
 )
 
 // addApprovals adds one item for each workflow and set of signals.
@@ -21,45 +19,36 @@ func (l *listing) addApprovals(ctx context.Context) error {
 		return err
 	}
 	counts = slices.DeleteFunc(counts, func(c odb.WorkflowCount) bool { return c.Reason != workflow.ReasonApproval })
-	var total int64
-	for _, c := range counts {
-		total += c.Runs
-	}
-	if total == 0 {
-		return nil
-	}
-	// A query scans the waiting runs until it has reached its limit, so all groups share one.
-	newest, err := l.Approvals(ctx, odb.WorkflowQuery{Limit: int(min(total, maxRunsRead))}, l.permission)
-	if err != nil {
-		return err
-	}
 	for _, group := range l.groupRuns(counts) {
-		found := slices.DeleteFunc(slices.Clone(newest), func(a workflow.Approval) bool { return !belongsTo(a, group) })
-		if int64(len(found)) < group.Runs {
-			oldest, err := l.oldestApprovals(ctx, group)
+		var found []workflow.Approval
+		for _, q := range approvalQueries(group, counts) {
+			some, err := l.Approvals(ctx, q, l.permission)
 			if err != nil {
 				return err
 			}
-			found = append(found, oldest...)
+			found = append(found, some...)
 		}
 		l.add(l.itemOfApprovals(group, found), "")
 	}
 	return nil
 }
 
-func belongsTo(a workflow.Approval, group odb.WorkflowCount) bool {
-	return a.Run.Workflow == group.Workflow && textlimit.Prefix(strings.Join(a.Signals, ","), odb.MaxWorkflowName) == group.Step
-}
-
-// oldestApprovals reads runs that had started when the group's oldest wait began. The ODB cannot list runs
-// in ascending order.
-func (l *listing) oldestApprovals(ctx context.Context, group odb.WorkflowCount) ([]workflow.Approval, error) {
-	return l.Approvals(ctx, odb.WorkflowQuery{
-		Workflow:     group.Workflow,
-		Step:         group.Step,
-		AfterStarted: group.Oldest.Add(time.Microsecond),
-		Limit:        maxRunsRead,
-	}, l.permission)
+// approvalQueries returns the queries for a group's runs. counts has the versions of their code.
+func approvalQueries(group odb.WorkflowCount, counts []odb.WorkflowCount) (queries []odb.WorkflowQuery) {
+	q := odb.WorkflowQuery{Workflow: group.Workflow, Step: group.Step, Limit: int(min(group.Runs, maxRunsRead))}
+	if group.Runs > maxRunsRead {
+		// The ODB cannot list in ascending order, so the oldest are those that had started when the first wait began.
+		oldest := q
+		oldest.AfterStarted = group.Oldest.Add(time.Microsecond)
+		return []odb.WorkflowQuery{q, oldest}
+	}
+	for _, c := range counts {
+		if c.Workflow == group.Workflow && c.Step == group.Step {
+			q.Hash = c.Hash // with it, the ODB reads no other waiting runs
+			queries = append(queries, q)
+		}
+	}
+	return queries
 }
 
 // itemOfApprovals lists the most urgent of found, which can have a run twice.
