@@ -199,6 +199,7 @@ func (n *Node) newWorkflows() *workflow.Runner {
 		Queue:    n.topics.Internal(workflow.QueueName, workflow.Partitions),
 		Services: n.registry,
 		Marks:    n.store,
+		RescueID: func() string { return n.group.RescueID() },
 		Outcomes: n.outcomes,
 		AdmitPatterns: func(ctx context.Context) error {
 			return n.features().RequireRetryable(ctx, feature.WorkflowPatterns, "the run")

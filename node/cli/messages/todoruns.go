@@ -47,7 +47,7 @@ func failedRunChoices(item todo.TodoItem) (choices []choice) {
 		choices = append(choices, choose(item.Runs[0].ID+": "+item.Runs[0].Problem))
 	}
 	if item.Restored {
-		choices = append(choices, choose("runs that failed before the restore may have been rerun since the backup, so their reruns park before each step"))
+		choices = append(choices, choose("runs that failed before the restore or recovery may have been rerun since, so their reruns park before each step"))
 	}
 	closeAll := forListedRuns(item, workflows.Close)
 	switch {

@@ -57,7 +57,7 @@ export const todo = {
   'todo.only': 'Nur {name}',
   'todo.outdated': 'Das ist der letzte bekannte Stand. Sie können die Aufgabe erledigen, sobald der Cluster wieder antwortet.',
   'todo.readOnly': 'Dieser Cluster ist in der App schreibgeschützt.',
-  'todo.restored': 'Läufe, die vor der Wiederherstellung fehlschlugen, wurden seit der Sicherung vielleicht schon wiederholt. Bei erneuter Ausführung werden sie vor jedem Schritt geparkt.',
+  'todo.restored': 'Läufe, die vor der Wiederherstellung fehlschlugen, wurden seither vielleicht schon wiederholt. Bei erneuter Ausführung werden sie vor jedem Schritt geparkt.',
   'todo.rollout.failed': 'Auf einem Cluster ist ein Fehler aufgetreten. Setzen Sie fort oder machen Sie die Änderung rückgängig.',
   'todo.rollout.pending': 'Der Vorgang ist nicht abgeschlossen und wird nicht automatisch fortgesetzt.',
   'todo.rollout.unverified': 'Kein Aufruf hat die Änderung bestätigt. Entscheiden Sie, ob es weitergeht.',

@@ -56,7 +56,7 @@ export const todo = {
   'todo.only': 'Only {name}',
   'todo.outdated': 'This is the last known state. You can complete it when the cluster responds again.',
   'todo.readOnly': 'This cluster is read-only in the app.',
-  'todo.restored': 'Runs that failed before the restore may have run again since the backup. If you run them again, they park before each step.',
+  'todo.restored': 'Runs that failed before the restore or recovery may have run again since. If you run them again, they park before each step.',
   'todo.rollout.failed': 'It has failed on a cluster. Continue it or revert it.',
   'todo.rollout.pending': 'It is not finished, and does not continue automatically.',
   'todo.rollout.unverified': 'No calls have verified the change. Decide whether to continue.',

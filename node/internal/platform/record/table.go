@@ -38,6 +38,8 @@ var (
 	ResultsRetainedSince = mark(Declaration{Name: "once_retained_since", Owner: "runtime/outcomes", Feature: outcomes})
 	// FormerWorkflows lists the former or the later names of a workflow whose runs were moved, by a digest.
 	FormerWorkflows = mark(Declaration{Name: "workflow_names_*", Owner: "runtime/workflow", Feature: workflowRepair})
+	// LostChanges was written when the ODB last lost changes other than by a restore. After a rescue it holds its ID.
+	LostChanges = mark(Declaration{Name: "lost_changes", Owner: "runtime/workflow"})
 	// KeyHistory lists the IDs of the current and the superseded encryption keys.
 	KeyHistory = mark(Declaration{Name: "superseded_keys", Owner: "storage/durable"})
 	// Features lists the features that a member supports, by its ID.

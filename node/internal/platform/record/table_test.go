@@ -13,7 +13,7 @@ import (
 func TestStoredNames(t *testing.T) {
 	for kind, names := range map[record.Kind]string{
 		record.KindMark: "alerts,backup_*,backups_restored,cluster_upgrade,credentials_sealed,feature2_*,features_*,fork_*," +
-			"key_replacement,key_rotation,last_backup,lost_accounts,once_retained_since,redis_in_sync_*,restored_backup," +
+			"key_replacement,key_rotation,last_backup,lost_accounts,lost_changes,once_retained_since,redis_in_sync_*,restored_backup," +
 			"retention,rolling_restart,rolling_restart_abort,schedule,schedule_asked,superseded_keys,upgrade_*,workflow_names_*",
 		record.KindCursor: "access/accounts,access/provisioning,access/spent,access/tokens,arrival/*,channel-controls,channel/*," +
 			"cluster-pause,integration/activity,integration/input,integration/progress/*,oauth/*,origins,purges,rejoin/merged," +

@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/workflows"
@@ -148,7 +149,37 @@ func idleRunner(t *testing.T) (*Runner, *faultyStore) {
 		return r, r.Switch([]service.Binding{{Name: "saga", From: p}})
 	}
 	services, _ := code(t.Context(), "")
-	return New(Config{Node: "a", Store: store, Marks: db, Queue: queues.Internal(QueueName, Partitions), Services: services, Code: code, Now: time.Now, Log: quiet}), store
+	return New(Config{
+		Node: "a", Store: store, Marks: db, RescueID: func() string { return "" }, Queue: queues.Internal(QueueName, Partitions),
+		Services: services, Code: code, Now: time.Now, Log: quiet,
+	}), store
+}
+
+func TestEveryLossOfChangesProtectsReruns(t *testing.T) {
+	t.Parallel()
+	m, _ := idleRunner(t)
+	restoredAt := func() time.Time {
+		t.Helper()
+		at, err := m.RestoredAt(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return at
+	}
+	if at := restoredAt(); !at.IsZero() {
+		t.Fatalf("an intact ODB was restored at %s", at)
+	}
+	m.cfg.RescueID = func() string { return "rescue 1" }
+	rescued := restoredAt()
+	if rescued.IsZero() || !restoredAt().Equal(rescued) {
+		t.Fatalf("the rescue is dated %s, then %s; want one time", rescued, restoredAt())
+	}
+	m.cfg.RescueID = func() string { return "rescue 2" }
+	at := restoredAt()
+	mark, err := record.LostChanges.Read(t.Context(), m.cfg.Marks)
+	if err != nil || mark.Value != "rescue 2" || !at.Equal(mark.At) {
+		t.Errorf("the second rescue is dated %s, and stored as %+v, %v", at, mark, err)
+	}
 }
 
 func storeRun(t *testing.T, m *Runner, workflow, id string) {

@@ -10,14 +10,39 @@ import (
 	"signalbox.internal/node/wire/workflows"
 )
 
-const restoredRerunWarning = "the run was restored from a backup, and may have been rerun or completed manually since; " +
+const restoredRerunWarning = "the run was restored from an earlier state, and may have been rerun or completed manually since; " +
 	"it parks before each step, so that you can check the remote systems"
 
-// RestoredAt returns a time that follows every change in the last restored backup, or the zero time.
+// RestoredAt returns a time that follows every change that survived the last restore, salvage, rescue or
+// acceptance of an older ODB. It is the zero time if none has happened.
 func (m *Runner) RestoredAt(ctx context.Context) (time.Time, error) {
 	if m.cfg.Marks == nil {
 		return time.Time{}, nil
 	}
+	restored, err := m.backupRestoredAt(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
+	lost, err := m.changesLostAt(ctx)
+	return instant.Latest(restored, lost), err
+}
+
+// changesLostAt dates a rescue when it first sees it, because a rescue of a stopped node cannot write a mark.
+// A later time only protects more runs.
+func (m *Runner) changesLostAt(ctx context.Context) (time.Time, error) {
+	mark, err := record.LostChanges.Read(ctx, m.cfg.Marks)
+	rescue := m.cfg.RescueID()
+	if err != nil || rescue == "" || mark.Value == rescue {
+		return mark.At, err
+	}
+	if err := record.LostChanges.Write(ctx, m.cfg.Marks, rescue); err != nil {
+		return time.Time{}, err
+	}
+	mark, err = record.LostChanges.Read(ctx, m.cfg.Marks)
+	return mark.At, err
+}
+
+func (m *Runner) backupRestoredAt(ctx context.Context) (time.Time, error) {
 	mark, err := record.RestoredBackup.Read(ctx, m.cfg.Marks)
 	if err != nil || mark.Value == "" {
 		return time.Time{}, err

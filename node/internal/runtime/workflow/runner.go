@@ -62,6 +62,7 @@ type Config struct {
 	Queue    Queue
 	Services *service.Registry
 	Marks    odb.Marks
+	RescueID func() string // identifies the ODB's latest rescue; required with Marks
 	Outcomes Outcomes
 	// AdmitRepair returns an error while a member cannot read runs that were rerun, closed, extended or moved.
 	AdmitRepair func(ctx context.Context) error
@@ -168,7 +169,12 @@ func (m *Runner) wakeOverdue(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, odbTimeout)
 	defer cancel()
-	rows, err := m.cfg.Store.ListWorkflowRuns(ctx, odb.WorkflowQuery{OverdueBy: overdueAfter, Limit: batch})
+	overdue := odb.WorkflowQuery{OverdueBy: overdueAfter, Limit: batch}
+	// The count uses the index of due times, whereas the list scans all waiting runs.
+	if counts, err := m.cfg.Store.CountWorkflowRuns(ctx, overdue); err == nil && len(counts) == 0 {
+		return
+	}
+	rows, err := m.cfg.Store.ListWorkflowRuns(ctx, overdue)
 	for i := 0; err == nil && i < len(rows); i++ {
 		err = m.cfg.Queue.Publish(ctx, m.wakeUp(&run{WorkflowRun: rows[i]}, "", 0))
 	}

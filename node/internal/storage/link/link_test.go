@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -275,5 +276,8 @@ func TestAcceptPausesWorkflowRuns(t *testing.T) {
 	}
 	if h, err := db.ReadWorkflowRun(ctx, run.Key); err != nil || h.Run.State != odb.WorkflowPaused {
 		t.Errorf("got %+v, %v; want a paused run", h.Run, err)
+	}
+	if mark, err := record.LostChanges.Read(ctx, db.(odb.Marks)); err != nil || mark.At.IsZero() {
+		t.Errorf("got %+v, %v; want the time that protects the reruns of failed runs", mark, err)
 	}
 }

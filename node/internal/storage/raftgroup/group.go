@@ -171,6 +171,16 @@ func (g *Group) EpochID() string {
 	return ""
 }
 
+// RescueID identifies the latest rescue of the running replica. It is empty if there was none.
+func (g *Group) RescueID() string {
+	if r := g.Replica(); r != nil {
+		if number, id, err := r.Epoch(); err == nil && number > 0 {
+			return "rescue " + strconv.FormatUint(id, 16)
+		}
+	}
+	return ""
+}
+
 // Leave prepares for shutdown: it transfers leadership and stops accepting connections. This
 // node's own calls work until the replica is closed.
 func (g *Group) Leave(ctx context.Context) {
