@@ -6725,6 +6725,7 @@ export const CauseCode = {
   ReferenceMissing: "reference_missing",
   NullRejected: "null_rejected",
   CheckFailed: "check_failed",
+  ConnectionReadOnly: "connection_read_only",
   NodeNotListening: "node_not_listening",
   NotControlPort: "not_control_port",
   OtherCluster: "other_cluster",
