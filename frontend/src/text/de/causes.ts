@@ -23,7 +23,7 @@ export const causes = {
   'cause.connection_refused': 'Unter dieser Adresse nimmt nichts Verbindungen an. Prüfen Sie den Port und ob der Server läuft.',
   'cause.credentials_rejected': 'Der Server lehnt die Zugangsdaten ab. Prüfen Sie diese und ob das Konto gesperrt ist.',
   'cause.database_missing': 'Die Datenbank existiert nicht, oder das Konto darf sie nicht öffnen. Prüfen Sie ihren Namen.',
-  'cause.database_unavailable': 'Die Datenbank startet, stoppt, ist schreibgeschützt oder hat keine Verbindung frei. Wenden Sie sich an den Betreiber, falls das anhält.',
+  'cause.database_unavailable': 'Die Datenbank ist gesperrt, startet, stoppt, ist schreibgeschützt oder hat keine Verbindung frei. Wenden Sie sich an den Betreiber, falls das anhält.',
   'cause.destination_failed': 'Die gespeicherten Sicherungen sind nicht lesbar. Prüfen Sie, ob die Verbindung aktiviert ist, und testen Sie sie.',
   'cause.details': 'Details',
   'cause.disk_full': 'Der Datenträger ist voll. Geben Sie Speicherplatz frei.',

@@ -22,7 +22,7 @@ export const causes = {
   'cause.connection_refused': 'Nothing accepts connections at this address. Check that the server is running, and check the port.',
   'cause.credentials_rejected': 'The server rejects the credentials. Check them, and that the account is not locked.',
   'cause.database_missing': 'The database does not exist, or the account may not open it. Check its name.',
-  'cause.database_unavailable': 'The database is starting, stopping, read-only or out of connections. If this continues, contact its operator.',
+  'cause.database_unavailable': 'The database is locked, starting, stopping, read-only or out of connections. If this continues, contact its operator.',
   'cause.destination_failed': 'The stored backups cannot be read. Check that the connection is enabled, and test it.',
   'cause.details': 'Details',
   'cause.disk_full': 'The disk is full. Free some space.',

@@ -92,6 +92,8 @@ func (s *link) causeOf(err error) *base.Cause {
 	switch {
 	case f.denied:
 		return base.NewCause(base.CauseCredentialsRejected)
+	case isSQLiteLocked(err):
+		return base.NewCause(base.CauseDatabaseUnavailable)
 	case !fromDB:
 		return connector.Classify(err)
 	}

@@ -188,6 +188,11 @@ func sqliteTime(at time.Time, typeName string) string {
 	return instant(at)
 }
 
+// isSQLiteLocked also recognizes a bare error code, which the driver returns if the error has no message of its own.
+func isSQLiteLocked(err error) bool {
+	return errors.Is(err, sqlite3.BUSY) || errors.Is(err, sqlite3.LOCKED)
+}
+
 func sqliteFault(err error) (dbFault, bool) {
 	e, ok := errors.AsType[*sqlite3.Error](err)
 	if !ok {
