@@ -6005,6 +6005,8 @@ export interface IntegrationSaved {
   warnings: string[];
   /** why the node cannot activate a saved definition */
   inactive: string[];
+  /** the changed source, steps and targets; absent if the mapper of an earlier release generated the package */
+  integration?: IntegrationDiff;
 }
 
 /** Summary describes a deployed integration. */
@@ -6039,6 +6041,8 @@ export interface IntegrationSummary {
   failed?: number;
   /** expected fields that an unresolved input lacks */
   missing?: string[];
+  /** connections that it reads or writes and that do not exist */
+  missing_connections?: string[];
   /** why it is paused or blocked, if that is a pause */
   cause?: Cause;
 }

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
@@ -50,6 +51,31 @@ func TestTryTheDemo(t *testing.T) {
 	})
 	s.sub("roles", (*site).sendWithRoles)
 	s.sub("approval", (*site).rejectPurchase)
+	s.sub("renamed connection", (*site).renameConnection)
+}
+
+// renameConnection leaves the integration without its connection, and then saves it with the new name.
+func (s *site) renameConnection() {
+	ctx, name := s.t.Context(), wire.Name{Name: s.name}
+	old := kittest.Must(client.Call(ctx, s.API, integrations.ShowIntegration, name))(s.t).Targets[0].Connection
+	connection := kittest.Must(s.API.Definition(ctx, "outgoing", old))(s.t)
+	kittest.Must(s.API.RenameDefinition(ctx, connection, client.RenameDefinition{Name: "renamed"}))(s.t)
+	summary := kittest.Must(client.Call(ctx, s.API, integrations.ShowIntegration, name))(s.t)
+	s.equal("without its connection", []any{summary.State, summary.MissingConnections}, []any{integrations.StateBlocked, []string{old}})
+	if rows, err := client.Call(ctx, s.API, integrations.ListIntegrationRows, integrations.RowsInput{Name: s.name}); err == nil || !strings.Contains(err.Error(), old) {
+		s.t.Errorf("got the rows %+v and %v; want an error that names the connection", rows, err)
+	}
+
+	opened := kittest.Must(client.Call(ctx, s.API, integrations.OpenIntegration, name))(s.t)
+	opened.Model.Targets[0].Connection = "renamed"
+	request := wire.Body[integrations.SaveRequest]{Body: integrations.SaveRequest{Model: opened.Model, Base: opened.Base}}
+	saved := kittest.Must(client.Call(ctx, s.API, integrations.SaveIntegration, request))(s.t)
+	s.equal("the changed parts", saved.Integration.Parts, []base.IntegrationPartChange{{
+		Part: "target", Op: "update", Name: opened.Model.Targets[0].Name, Type: "sql",
+		Settings: []base.IntegrationSettingChange{{Setting: "connection", Op: "update", Before: old, After: "renamed"}},
+	}})
+	s.equal("missing connections", len(kittest.Must(client.Call(ctx, s.API, integrations.ShowIntegration, name))(s.t).MissingConnections), 0)
+	s.equal("the rows remain", len(s.tableRows(integrations.RowsInput{}).Rows), 3)
 }
 
 func (s *site) sendRequests() {

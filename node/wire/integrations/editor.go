@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/model"
 )
 
@@ -172,4 +173,6 @@ type Saved struct {
 	Backlog  []string         `json:"backlog" jsonschema:"describes waiting messages that lose their consumer; saving requires abandon"`
 	Warnings []string         `json:"warnings"`
 	Inactive []string         `json:"inactive" jsonschema:"why the node cannot activate a saved definition"`
+
+	Integration *base.IntegrationDiff `json:"integration,omitempty" jsonschema:"the changed source, steps and targets; absent if the mapper of an earlier release generated the package"`
 }

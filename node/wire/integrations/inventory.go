@@ -41,6 +41,8 @@ type Summary struct {
 	Failed     int64    `json:"failed,omitempty" jsonschema:"files and messages that failed as a whole and await a resend or discard"`
 	Missing    []string `json:"missing,omitempty" jsonschema:"expected fields that an unresolved input lacks"`
 
+	MissingConnections []string `json:"missing_connections,omitempty" jsonschema:"connections that it reads or writes and that do not exist"`
+
 	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why it is paused or blocked, if that is a pause"`
 }
 

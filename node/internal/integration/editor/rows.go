@@ -37,6 +37,9 @@ func (e Editor) Rows(ctx context.Context, permission content.Permission, m model
 		return out, odb.Errorf(odb.NotFound, "read rows of", in.Name, "it has no such table target; its table targets are %q", out.Targets)
 	}
 	out.Target, out.Table = target.Name, target.SQL.Table
+	if _, exists := e.Snapshot.Get("outgoing", target.Connection); !exists {
+		return out, odb.Errorf(odb.Conflict, "read rows of", in.Name, "the connection %s does not exist; edit the integration and choose another", target.Connection)
+	}
 	e.OnRead(target.Connection)
 	read := func(sql string, params map[string]any, rows any) error {
 		return e.Trials.Read(ctx, target.Connection, sql, params, rows)

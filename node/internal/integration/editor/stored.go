@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"signalbox.internal/node/internal/integration/generate"
@@ -83,6 +84,22 @@ func (s Stored) edited() []string {
 		paths = append(paths, legacy.Files...)
 	}
 	return paths
+}
+
+// OpenedFiles returns the files with the model as [Stored.Open] returns it, so that a comparison shows only
+// what was edited since. It returns the stored files if they have no readable model.
+func (s Stored) OpenedFiles() map[string][]byte {
+	opened, err := s.Open()
+	if err != nil || opened.Legacy {
+		return s.Files
+	}
+	text, err := generate.Marshal(opened.Model)
+	if err != nil {
+		return s.Files
+	}
+	files := maps.Clone(s.Files)
+	files[model.File] = text
+	return files
 }
 
 // Open returns the model with the current settings of its channel or job.

@@ -20,16 +20,16 @@ func (h Handlers) listIntegrations(c *endpoint.Call, _ wire.None) (api.List[inte
 	if err != nil {
 		return api.List[integrations.Summary]{}, err
 	}
-	items, err := h.summarizeIntegrations(c, all...)
+	items, err := h.summarizeIntegrations(c, snap, all...)
 	return api.List[integrations.Summary]{Items: items}, err
 }
 
 func (h Handlers) showIntegration(c *endpoint.Call, in wire.Name) (integrations.Summary, error) {
-	found, _, err := h.deployedIntegration(c, in.Name)
+	found, snap, err := h.deployedIntegration(c, in.Name)
 	if err != nil {
 		return integrations.Summary{}, err
 	}
-	items, err := h.summarizeIntegrations(c, found)
+	items, err := h.summarizeIntegrations(c, snap, found)
 	if err != nil {
 		return integrations.Summary{}, err
 	}
@@ -54,7 +54,7 @@ func (h Handlers) deployedIntegration(c *endpoint.Call, name string) (*inventory
 	return nil, nil, err
 }
 
-func (h Handlers) summarizeIntegrations(c *endpoint.Call, all ...*inventory.Integration) ([]integrations.Summary, error) {
+func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, all ...*inventory.Integration) ([]integrations.Summary, error) {
 	items := []integrations.Summary{}
 	if len(all) == 0 {
 		return items, nil
@@ -63,6 +63,7 @@ func (h Handlers) summarizeIntegrations(c *endpoint.Call, all ...*inventory.Inte
 	if err != nil {
 		return nil, err
 	}
+	status.Snapshot = snap
 	activities, err := h.Ledger.Activities(c.Context())
 	unresolved := h.Ledger.Unresolved(c.Context())
 	for _, in := range all {

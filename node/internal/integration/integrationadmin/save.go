@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
@@ -69,7 +70,8 @@ func (s *integrationSave) prepare() error {
 	}
 	s.out = integrations.Saved{
 		Base: s.in.Base, Service: s.change.Service, Edited: s.change.Edited, Inactive: []string{},
-		Files: append([]api.FileChange{}, new(promote.Differ).Files(stored.Files, s.change.Files)...),
+		Files:       append([]api.FileChange{}, new(promote.Differ).Files(stored.Files, s.change.Files)...),
+		Integration: compare.Packages(stored.OpenedFiles(), s.change.Files),
 	}
 	_, err = s.plan(snap)
 	return err

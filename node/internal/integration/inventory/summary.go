@@ -18,6 +18,7 @@ type Status struct {
 	Consumers map[string]api.ChannelStatus  // by name
 	Jobs      map[string]api.Job            // by name
 	Problems  []odb.Problem
+	Snapshot  *odb.Snapshot // may be nil
 }
 
 // states are in order of precedence. An integration is paused only if nothing calls it.
@@ -47,8 +48,12 @@ func (in *Integration) Summary(status Status) integrations.Summary {
 	for _, d := range in.Jobs {
 		in.addJob(&s, d, status.Jobs[d.Name])
 	}
+	s.MissingConnections = in.missingConnections(status.Snapshot)
 	if s.State != integrations.StateActive {
 		return s
+	}
+	for _, name := range s.MissingConnections {
+		raise(&s, integrations.StateBlocked, "the connection "+name+" does not exist; edit the integration and choose another", nil)
 	}
 	for _, p := range status.Problems {
 		key := p.Kind + "/" + p.Name
@@ -60,6 +65,19 @@ func (in *Integration) Summary(status Status) integrations.Summary {
 		raise(&s, integrations.StateBlocked, "service "+s.Service+" is disabled", base.NewCause(base.CauseServiceUnavailable, "service", s.Service))
 	}
 	return s
+}
+
+// missingConnections returns none for manually edited code, which need not use the connections of its model.
+func (in *Integration) missingConnections(snap *odb.Snapshot) (names []string) {
+	if snap == nil || in.Edited {
+		return nil
+	}
+	for _, name := range in.Connections() {
+		if _, exists := snap.Get("outgoing", name); name != "" && !exists && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // SetMissing records the fields that the integration's input lacks. If failures have paused the integration, the
