@@ -59,7 +59,8 @@ async function overview(kit, cluster) {
     await chart(page, 'Requests').getByText(`${services - 1 + 8} total`).waitFor()
     await chart(page, 'Failures').getByText('8 (1.58%)').waitFor()
     await page.getByRole('heading', { name: 'Needs attention', exact: true }).waitFor()
-    await page.getByRole('link', { name: /: e2e.reserve has 8 unresolved messages$/ }).waitFor()
+    await page.getByRole('link', { name: /: e2e.reserve: 8 failed messages$/ }).waitFor()
+    await page.locator('main .findings [data-condition="unresolved"]').waitFor({ state: 'detached' })
     await look('overview-failing')
   })
   await step('the overview loads quickly with 500 services, and the worst leads to its failures', async () => {

@@ -136,6 +136,8 @@ async function repair({ page, step, look, at, api, post, part, fill, group, coun
     assert.ok(await button('Save and deploy').isDisabled(), 'it waits for the difference')
     await (await until(() => held[0])).continue()
     await page.unroute('**/integration-editor/save')
+    await dialog.getByText('Field stock changed').waitFor()
+    await dialog.getByText('Details', { exact: true }).click()
     await dialog.locator('[data-sign="+"]').getByText('In stock').first().waitFor()
     await look('builder-review')
     await save()

@@ -3,8 +3,9 @@ import { clusterHealth } from '../api/findings'
 import { fewer, keepers } from '../api/health'
 import { stateWithoutHealth } from '../api/reachability'
 import { useOverview } from '../api/status'
+import { useTodo } from '../api/todo'
 import type { Cluster, Status } from '../api/types'
-import { titleOf } from '../shared/health/describe'
+import { listedTitle } from '../shared/health/listed'
 import { keepText } from '../shared/nodes/Keepers'
 import { href } from '../shared/router/router'
 import { severityTone, StateBadge, StatusBadge } from '../shared/ui/Status'
@@ -13,15 +14,16 @@ import '../shared/health/health.css'
 
 export function Health({ cluster }: { cluster: Cluster }) {
   const status = useOverview(cluster, 5_000)?.status
+  const { items } = useTodo(cluster, status?.health?.findings[0]?.condition === 'unresolved' ? 10_000 : undefined)
   if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateBadge state={stateWithoutHealth(cluster)} />
   const { state, findings, omitted = 0 } = clusterHealth(status)
   const [first] = findings
   const others = findings.length + omitted - 1
   return (
     <>
-      <a className="health" data-state={state} href={href(['c', cluster.id])} title={findings.slice(0, 10).map(titleOf).join('\n')}>
+      <a className="health" data-state={state} href={href(['c', cluster.id])} title={findings.slice(0, 10).map((one) => listedTitle(one, items)).join('\n')}>
         <StatusBadge tone={severityTone(state)} />
-        {first && <span className="cut">{titleOf(first)}</span>}
+        {first && <span className="cut">{listedTitle(first, items)}</span>}
         {others > 0 && <span className="badge">+{number(others)}</span>}
       </a>
       <Majority cluster={cluster} status={status} />

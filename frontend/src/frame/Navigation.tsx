@@ -2,7 +2,8 @@
 import { type ReactNode, useEffect } from 'react'
 import * as z from 'zod/mini'
 import { useApp, useKinds } from '../api/queries'
-import type { Cluster, Finding } from '../api/types'
+import { useTodo } from '../api/todo'
+import type { Cluster, Finding, TodoItem } from '../api/types'
 import { useHealth } from '../shared/health/useHealth'
 import type { Route } from '../shared/router/router'
 import { read, write } from '../shared/ui/store'
@@ -37,10 +38,11 @@ export function Navigation({ cluster, ...props }: Props): ReactNode {
 function SignedIn(props: Props & { cluster: Cluster }) {
   const kinds = useKinds(props.cluster.id).data
   const findings = useHealth(props.cluster)?.findings
-  return <Parts {...props} kinds={kinds} findings={findings} />
+  const { items } = useTodo(props.cluster)
+  return <Parts {...props} kinds={kinds} findings={findings} todo={items} />
 }
 
-function Parts({ clusters, cluster, route, kinds, findings = [] }: Props & { kinds?: KindName[] | undefined; findings?: Finding[] | undefined }) {
+function Parts({ clusters, cluster, route, kinds, findings = [], todo }: Props & { kinds?: KindName[] | undefined; findings?: Finding[] | undefined; todo?: TodoItem[] }) {
   const app = useApp()
   const now = useNow()
   if (app.isPending) return null
@@ -48,7 +50,7 @@ function Parts({ clusters, cluster, route, kinds, findings = [] }: Props & { kin
   const groups = groupsOf(cluster, fixed, kinds)
   if (groups.length === 0) return null
   const visible = new Set(groups.flatMap((group) => group.sections.flatMap((section) => section.entries.map((entry) => entry.id))))
-  const byEntry = findingsByEntry(findings, visible, now)
+  const byEntry = findingsByEntry(findings, visible, now, todo)
   const unknownCluster = route.path[0] === 'c' && route.path[1] !== cluster?.id
   const position = unknownCluster ? undefined : positionOf(groups, screenOf(route))
   return (

@@ -5,8 +5,10 @@ import { useState } from 'react'
 import * as api from '../../api/operations'
 import { may } from '../../api/role'
 import type { ChannelFile, Cluster, DiscardedMessages, ChannelFiles as Files, ResentMessages } from '../../api/types'
+import { usePaused } from '../../shared/activity/paused'
 import { newKey } from '../../shared/messages/sendAll'
 import { errorText } from '../../shared/messages/words'
+import { useIntegrationOfChannel } from '../../shared/integrations/queries'
 import { traceAt } from '../../shared/router/behind'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -23,26 +25,29 @@ const limit = 50
 export function ChannelFiles({ cluster, channel }: { cluster: Cluster; channel: string }) {
   const [search, setSearch] = useState('')
   const q = useSettled(search.trim(), 300)
+  const isIdle = usePaused(cluster, 'channel').has(channel)
+  const paused = useIntegrationOfChannel(cluster.id, channel)?.paused ?? isIdle
   const files = useQuery({
-    queryKey: ['c', cluster.id, 'channel-files', channel, q], refetchInterval: 10_000, retry: false, placeholderData: keepPreviousData,
+    queryKey: ['c', cluster.id, 'channel-files', channel, q, paused], refetchInterval: 10_000, retry: false, placeholderData: keepPreviousData,
     queryFn: ({ signal }) => api.listChannelFiles(cluster.id, { name: channel, q, limit }, { signal }),
   })
   const actions = (
     <>
-      {files.data && <span className="quiet small">{t('objects.files.counts', { failed: files.data.failed.total, processing: files.data.processing.total, waiting: files.data.waiting.total })}</span>}
+      {files.data && !files.data.errors && <span className="quiet small">{t('objects.files.counts', { failed: files.data.failed.total, processing: files.data.processing.total, waiting: files.data.waiting.total })}</span>}
       <TextInput type="search" w={180} aria-label={t('objects.files.search')} placeholder={t('objects.files.search')} value={search} onChange={(event) => setSearch(event.currentTarget.value)} />
       <CopyCommand cluster={cluster} words={['files', channel, ...(q ? ['--search', q] : [])]} />
     </>
   )
-  return <Panel title={t('objects.files')} actions={actions}><Shown of={files} isNew>{(data) => <Table cluster={cluster} files={data} searched={q !== ''} />}</Shown></Panel>
+  return <Panel title={t('objects.files')} actions={actions}><Shown of={files} isNew>{(data) => <Table cluster={cluster} files={data} searched={q !== ''} paused={paused} />}</Shown></Panel>
 }
 
-function Table({ cluster, files: { failed, processing, waiting, errors }, searched }: { cluster: Cluster; files: Files; searched: boolean }) {
+function Table({ cluster, files: { failed, processing, waiting, errors }, searched, paused }: { cluster: Cluster; files: Files; searched: boolean; paused: boolean }) {
   const rows = [...failed.items, ...processing.items, ...waiting.items]
   const hidden = failed.total + processing.total + waiting.total - rows.length
   return (
     <>
-      {errors && <div className="box warn small" role="status">{t('objects.files.incomplete')} {errors.join('; ')}</div>}
+      {errors && paused && <p className="quiet">{t('objects.files.paused')}</p>}
+      {errors && !paused && <div className="box warn small" role="status">{t('objects.files.incomplete')} {errors.join('; ')}</div>}
       {rows.length === 0 && !errors && <p className="quiet">{t(searched ? 'list.nothing' : 'objects.files.empty')}</p>}
       {rows.length > 0 && (
         <div className="channel-files" tabIndex={0} role="group" aria-label={t('objects.files')}>

@@ -9,7 +9,7 @@ import { useDefinition, useReferences } from '../../api/queries'
 import { may, sees, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
 import { Failure } from '../../shared/health/Failure'
-import { useDeleteWarnings, useSaveWarnings } from '../../shared/form/useWarnings'
+import { useDeleteWarnings } from '../../shared/form/useWarnings'
 import { Warnings } from '../../shared/changes/Warnings'
 import { type Field, fieldsOfKind } from '../../shared/form/model'
 import { TestNotifier } from '../../shared/health/TestNotifier'
@@ -33,7 +33,8 @@ import { Editor } from './Editor'
 import { FromCode } from './FromCode'
 import { DefinitionHistory } from './History'
 import { initialSpec } from './initial'
-import { CodeUses, StopsOf } from './Stops'
+import { Rename } from './Rename'
+import { StopsOf } from './Stops'
 import { TestCredential } from './TestCredential'
 import { TestSignIn } from './TestSignIn'
 import { offerUndo } from './undo'
@@ -176,33 +177,6 @@ function Delete({ cluster, definition, onClose }: { cluster: Cluster; definition
       <Warnings of={gate.warnings} />
       {act.isError && <Failed error={act.error} />}
       <TextInput label={t('save.reason')} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
-    </Confirm>
-  )
-}
-
-function Rename({ cluster, definition, onClose }: { cluster: Cluster; definition: Definition; onClose: () => void }) {
-  const [name, setName] = useState(definition.name)
-  const references = useReferences(cluster.id, definition.kind, definition.name)
-  const queries = useQueryClient()
-  const act = useMutation({
-    mutationFn: () => api.renameDefinition(cluster.id, { kind: definition.kind, name: definition.name, 'If-Match': `"${definition.version}"`, body: { name } }),
-    onSuccess: (written) => {
-      const back = () => go(href(['c', cluster.id, 'd', definition.kind, definition.name]))
-      offerUndo(queries, cluster, t('save.done', { revision: written.revision }), [{ op: 'rename', kind: definition.kind, name: written.name, version: written.version, from: definition.name }], back)
-      go(href(['c', cluster.id, 'd', definition.kind, written.name]))
-      void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
-      onClose()
-    },
-  })
-  const gate = useSaveWarnings(cluster.id, [definition], 'open') // a new name causes no further warnings
-  const command = <CopyCommand cluster={cluster} words={['rename', definition.kind, definition.name, name]} />
-  return (
-    <Confirm title={t('definition.renameTitle', { name: definition.name })} action={t('definition.rename')} calm busy={act.isPending || gate.checking || name.trim() === '' || name === definition.name} aside={command} onConfirm={() => gate.confirm(act.mutate)} onClose={onClose}>
-      <p>{t('definition.renameHelp')}</p>
-      <CodeUses cluster={cluster} references={references.data} />
-      <Warnings of={gate.warnings} />
-      {act.isError && <Failed error={act.error} />}
-      <TextInput label={t('column.name')} value={name} data-autofocus onChange={(event) => setName(event.currentTarget.value)} />
     </Confirm>
   )
 }

@@ -3,11 +3,14 @@ import { useQueries } from '@tanstack/react-query'
 import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
 import { useStats } from '../../api/queries'
-import type { Cluster, Definition, Figures, Reference } from '../../api/types'
+import type { Cluster, Definition, Figures } from '../../api/types'
+import { useKnownIntegrations } from '../../shared/integrations/queries'
+import { integrationAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { definitionLabel } from '../../shared/ui/kinds'
 import { plainSpec } from '../../shared/values/binding'
 import { t, time } from '../../text'
+import { type Uses, usesOf } from './integrationUses'
 
 /** More than these are counted, not looked at one by one. */
 const most = 40
@@ -15,6 +18,7 @@ const most = 40
 export function StopsOf({ cluster, definitions }: { cluster: Cluster; definitions: Definition[] }) {
   const looked = definitions.slice(0, most)
   const stats = useStats(cluster.id)
+  const integrations = useKnownIntegrations(cluster.id).data?.items
   const missing = called(looked) ? (stats.data?.coverage.missing ?? []) : []
   const answers = useQueries({
     queries: looked.map((one) => ({
@@ -40,7 +44,7 @@ export function StopsOf({ cluster, definitions }: { cluster: Cluster; definition
                   {users.length > 8 && ' …'}
                 </div>
               )}
-              <CodeUses cluster={cluster} references={answers[i]?.data} />
+              <CodeUses cluster={cluster} uses={usesOf(answers[i]?.data, integrations)} />
             </li>
           )
         })}
@@ -51,17 +55,24 @@ export function StopsOf({ cluster, definitions }: { cluster: Cluster; definition
   )
 }
 
-/** The source lines that name a definition. They neither block its deletion nor follow a rename. */
-export function CodeUses({ cluster, references = [] }: { cluster: Cluster; references?: Reference[] | undefined }) {
-  const uses = references.filter((one) => one.code)
-  if (uses.length === 0) return null
+/** The integrations and source lines that name a definition, and fail without it. They do not block its deletion. */
+export function CodeUses({ cluster, uses: { integrations, code } }: { cluster: Cluster; uses: Uses }) {
   return (
-    <div>
-      <span style={{ color: 'var(--sb-down)' }}>{t('stops.code', { n: uses.length })}</span>{' '}
-      {uses.slice(0, 8).map((use, i) => <span key={`${use.name} ${use.code} ${i}`}>{i > 0 && ', '}<a href={href(['c', cluster.id, 'd', use.kind, use.name])}>{use.name}</a> ({use.code})</span>)}
-      {uses.length > 8 && ' …'}
-    </div>
+    <>
+      {integrations.length > 0 && <div><span style={{ color: 'var(--sb-down)' }}>{t('stops.integrations', { n: integrations.length })}</span> <IntegrationLinks cluster={cluster} of={integrations} /></div>}
+      {code.length > 0 && (
+        <div>
+          <span style={{ color: 'var(--sb-down)' }}>{t('stops.code', { n: code.length })}</span>{' '}
+          {code.slice(0, 8).map((use, i) => <span key={`${use.name} ${use.code} ${i}`}>{i > 0 && ', '}<a href={href(['c', cluster.id, 'd', use.kind, use.name])}>{use.name}</a> ({use.code})</span>)}
+          {code.length > 8 && ' …'}
+        </div>
+      )}
+    </>
   )
+}
+
+export function IntegrationLinks({ cluster, of }: { cluster: Cluster; of: Uses['integrations'] }) {
+  return of.map(({ name }, i) => <span key={name}>{i > 0 && ', '}<a href={integrationAt(cluster.id, name)}>{name}</a></span>)
 }
 
 /** Whether some of them are things that are called. */

@@ -64,6 +64,12 @@ function Notices({ cluster, of, changed }: Props & { changed: IntegrationChanged
   const edits = may(cluster, 'developer')
   return (
     <>
+      {of.missing_connections && (
+        <div className="box bad" role="status">
+          <p>{t('integrations.missingConnections', { n: of.missing_connections.length, names: of.missing_connections.join(', ') })}</p>
+          {edits && <Button component="a" variant="default" href={editorAt(cluster.id, of.name)}>{t('integrations.missingConnections.open')}</Button>}
+        </div>
+      )}
       {of.missing && (
         <div className="box bad" role="status">
           <strong>{t('integrations.changed')}</strong> {changed?.file}
@@ -93,7 +99,7 @@ function Facts({ cluster, of }: Props) {
       <dt>{t('integrations.state')}</dt>
       <dd>
         <IntegrationMark of={of} /> {of.paused_by && of.paused_since && t('integrations.pausedBy', { name: of.paused_by, time: time(of.paused_since) })}{' '}
-        {of.state === 'disabled' ? t('integrations.disabled') : <Explained cause={of.cause} text={of.reason} />}
+        {of.state === 'disabled' ? t('integrations.disabled') : (of.cause || !of.missing_connections) && <Explained cause={of.cause} text={of.reason} />}
       </dd>
       {of.next && <><dt>{t('integrations.next')}</dt><dd><In at={of.next} /></dd></>}
       <dt>{t('integrations.source')}</dt><dd>{endpoints(of.sources)}</dd>

@@ -6,17 +6,13 @@ import { useDropTarget } from '../../api/dropTarget'
 import type { Opened } from '../../api/files'
 import * as api from '../../api/operations'
 import { may, sees } from '../../api/role'
-import type { Cluster, IntegrationSample, IntegrationSummary, SentMessage } from '../../api/types'
-import { withLabels } from '../../shared/records/labels'
-import { traceAt } from '../../shared/router/behind'
+import type { Cluster, IntegrationSample, IntegrationSummary } from '../../api/types'
 import { type Attachment, ofBase64, ofFile } from '../../shared/send/message'
 import { SendDialog } from '../../shared/send/Send'
 import { pickFiles } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
 import { Panel } from '../../shared/ui/Panel'
 import { t } from '../../text'
-import { Mark } from './marks'
-import { useActivity } from './queries'
 import { Rows } from './Rows'
 
 interface Props {
@@ -29,7 +25,7 @@ interface Props {
 export function TryIt({ cluster, of, sample }: Props): ReactNode {
   const [showsRows, setShowsRows] = useState(false)
   const channel = of.sources.find(({ type }) => ['http', 'file', 'topic'].includes(type))?.definition?.replace(/^channel\//, '')
-  const hasRows = sees(cluster, 'developer') && of.targets.some(({ type }) => type === 'sql')
+  const hasRows = sees(cluster, 'developer') && of.targets.some(({ type, connection = '' }) => type === 'sql' && !of.missing_connections?.includes(connection))
   return (
     <>
       {channel && may(cluster, 'operator') && <Input cluster={cluster} of={of} sample={sample} channel={channel} onSent={() => setShowsRows(true)} />}
@@ -63,25 +59,7 @@ function Input({ channel, onSent, ...props }: Props & { channel: string; onSent:
         <Button variant="default" disabled={of.paused === true} onClick={() => pickFiles({}, attach)}>{t('try.file')}</Button>
         <span className="quiet">{t(of.paused ? 'try.paused' : 'try.drop')}</span>
       </div>
-      {attachment && (
-        <SendDialog
-          cluster={cluster} channel={channel} attachment={attachment} onSent={onSent} onClose={() => setAttachment(undefined)}
-          renderOutcome={(sent) => (of.outdated ? undefined : <Outcome cluster={cluster} name={of.name} sent={sent} />)}
-        />
-      )}
+      {attachment && <SendDialog cluster={cluster} channel={channel} attachment={attachment} onSent={onSent} onClose={() => setAttachment(undefined)} />}
     </Panel>
-  )
-}
-
-function Outcome({ cluster, name, sent }: { cluster: Cluster; name: string; sent: SentMessage }) {
-  const runs = useActivity(cluster.id, name, true).data?.runs
-  const run = runs?.findLast(({ cid, file, started }) => (sent.file ? file === sent.file && Date.parse(started) >= Date.parse(sent.at) : cid === sent.cid))
-  if (!run) return <p className="quiet">{t('try.waiting')}</p>
-  return (
-    <>
-      <p><Mark state={run.state} /> {t('try.counts', { ...run.counts })}</p>
-      {run.error && <p>{withLabels(run.error)}</p>}
-      {sent.file && <p><a href={traceAt(cluster.id, run.cid)}>{t('send.trace')}</a></p>}
-    </>
   )
 }

@@ -1,25 +1,17 @@
-import { keepPreviousData, useMutation, type UseMutationResult, useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query'
+import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, IntegrationActivity, IntegrationDeleteRequest, IntegrationDeletion, IntegrationRejectedRecords, IntegrationSummary, List, Message } from '../../api/types'
-import { notify, notifyFailure } from '../../shared/ui/notice'
-import { t } from '../../text'
+import type { Cluster, IntegrationDeleteRequest, IntegrationDeletion, IntegrationRejectedRecords, IntegrationSummary, List, Message } from '../../api/types'
+import { live } from '../../shared/integrations/queries'
 
+export { useActivity, useControl } from '../../shared/integrations/queries'
 export { editorAt } from '../../shared/router/behind'
-
-export type Verb = 'pause' | 'resume' | 'run'
-
-const controls = { pause: api.pauseIntegration, resume: api.resumeIntegration, run: api.runIntegration }
-const live = { staleTime: 0, refetchInterval: 3000 }
 
 export const useIntegrations = (cluster: string): UseQueryResult<List<IntegrationSummary>> =>
   useQuery({ ...live, queryKey: ['c', cluster, 'integrations'], queryFn: ({ signal }) => api.listIntegrations(cluster, {}, { signal }) })
 
 export const useIntegration = (cluster: string, name: string): UseQueryResult<IntegrationSummary> =>
   useQuery({ ...live, gcTime: 0, queryKey: ['c', cluster, 'integrations', name], queryFn: ({ signal }) => api.showIntegration(cluster, { name }, { signal }) })
-
-export const useActivity = (cluster: string, name: string, enabled: boolean): UseQueryResult<IntegrationActivity> =>
-  useQuery({ ...live, enabled, queryKey: ['c', cluster, 'integrations', name, 'runs'], queryFn: ({ signal }) => api.listIntegrationRuns(cluster, { name }, { signal }) })
 
 /** A search can read every record, so the list is reloaded only when their number changes. */
 export const useRejected = (cluster: string, { name, unresolved }: IntegrationSummary, query: { q: string; after: string }): UseQueryResult<IntegrationRejectedRecords> =>
@@ -37,16 +29,6 @@ export const useFailedInputs = (cluster: string, { name, service, failed = 0, un
       return items.filter((one) => !one.records).slice(0, 20)
     },
   })
-
-export function useControl(cluster: Cluster, name: string): UseMutationResult<unknown, unknown, Verb> {
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: (verb: Verb) => controls[verb](cluster.id, { name }, { headers: verb === 'pause' ? confirmed(cluster) : {} }),
-    onSuccess: (_, verb) => notify(t(`integrations.done.${verb}`, { name })),
-    onError: notifyFailure,
-    onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id, 'integrations'] }),
-  })
-}
 
 export const deleteIntegration = (cluster: Cluster, name: string, body: IntegrationDeleteRequest): Promise<IntegrationDeletion> =>
   api.deleteIntegration(cluster.id, { name, body }, { headers: body.dry_run ? {} : confirmed(cluster) })

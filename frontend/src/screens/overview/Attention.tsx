@@ -1,14 +1,26 @@
 import { CircleCheck } from 'lucide-react'
-import { clusterHealth } from '../../api/findings'
-import type { Cluster, Status } from '../../api/types'
+import { clusterHealth, severityOf } from '../../api/findings'
+import type { Cluster, Status, TodoItem } from '../../api/types'
 import { FindingList } from '../../shared/health/FindingList'
+import { isListed } from '../../shared/health/listed'
 import { Panel } from '../../shared/ui/Panel'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 
-/** The findings of a cluster, or an all-clear. The status was read at the given time. */
-export function Attention({ cluster, status, at, nothingToDo }: { cluster: Cluster; status: Status; at: string; nothingToDo: boolean }) {
-  const { findings, omitted = 0, unchecked = [], state } = clusterHealth(status)
+interface Props {
+  cluster: Cluster
+  status: Status
+  /** When the status was read. */
+  at: string
+  /** The to-do items on the same page. Their findings are not repeated. */
+  listed: readonly TodoItem[]
+  nothingToDo: boolean
+}
+
+/** The findings of a cluster, or an all-clear. */
+export function Attention({ cluster, status, at, listed, nothingToDo }: Props) {
+  const { findings: all, omitted = 0, unchecked = [] } = clusterHealth(status)
+  const findings = all.filter((one) => !isListed(one, listed))
   const count = findings.length + omitted
   const stale = cluster.state !== 'up'
   const notes = (
@@ -18,6 +30,7 @@ export function Attention({ cluster, status, at, nothingToDo }: { cluster: Clust
       {!status.health && <p className="overview-note">{t('overview.earlierRelease')}</p>}
     </>
   )
+  if (count === 0 && all.length > 0) return notes
   if (count === 0) {
     const clear = nothingToDo ? 'overview.clear' : 'overview.healthy'
     return (
@@ -28,7 +41,7 @@ export function Attention({ cluster, status, at, nothingToDo }: { cluster: Clust
     )
   }
   return (
-    <Panel title={t('overview.attention')} actions={<span className="badge" data-tone={state === 'critical' ? 'critical' : 'warning'}>{t('health.count', { n: count })}</span>}>
+    <Panel title={t('overview.attention')} actions={<span className="badge" data-tone={severityOf(findings) === 'critical' ? 'critical' : 'warning'}>{t('health.count', { n: count })}</span>}>
       <FindingList cluster={cluster} findings={findings} omitted={omitted} limit={5} />
       {notes}
     </Panel>

@@ -1,9 +1,8 @@
 // The cluster's integrations, those with a problem first. A cluster without any shows nothing.
-import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
-import * as api from '../../api/operations'
-import type { Cluster, IntegrationSummary, List } from '../../api/types'
+import type { Cluster, IntegrationSummary } from '../../api/types'
 import { IntegrationMark } from '../../shared/records/Mark'
+import { useKnownIntegrations } from '../../shared/integrations/queries'
 import { href } from '../../shared/router/router'
 import { Panel } from '../../shared/ui/Panel'
 import { Ago } from '../../shared/ui/time'
@@ -11,13 +10,10 @@ import { number, t } from '../../text'
 
 const shownRows = 5
 
-const isTroubled = ({ state, unresolved, failed = 0 }: IntegrationSummary): number => Number(state === 'blocked' || unresolved + failed > 0)
+const isTroubled = ({ state, unresolved, failed = 0, last }: IntegrationSummary): number => Number(state === 'blocked' || last?.state === 'failed' || unresolved + failed > 0)
 
 export default function Integrations({ cluster }: { cluster: Cluster }): ReactNode {
-  const { data } = useQuery<List<IntegrationSummary>>({
-    queryKey: ['c', cluster.id, 'integrations'], refetchInterval: (query) => query.state.data !== undefined && 15_000,
-    queryFn: ({ signal }) => api.listIntegrations(cluster.id, {}, { signal }),
-  })
+  const { data } = useKnownIntegrations(cluster.id)
   const items = data?.items.toSorted((a, b) => isTroubled(b) - isTroubled(a)) ?? []
   if (items.length === 0) return null
   const more = items.length - shownRows
@@ -34,7 +30,7 @@ export default function Integrations({ cluster }: { cluster: Cluster }): ReactNo
           {items.slice(0, shownRows).map(({ name, last, total, ...condition }) => (
             <tr key={name}>
               <td><a href={href(['c', cluster.id, 'integrations', name])}>{name}</a></td>
-              <td><IntegrationMark of={condition} /></td>
+              <td><IntegrationMark of={{ ...condition, last }} /></td>
               <td><Ago at={last?.started} /></td>
               <td className="right">{number(total.written)}</td>
               <td className="right">{number(condition.unresolved)}</td>

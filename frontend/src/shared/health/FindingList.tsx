@@ -8,9 +8,9 @@ import { severityTone, StatusBadge } from '../ui/Status'
 import { For } from '../ui/time'
 import { actionOf } from './action'
 import { Affected } from './Affected'
-import { titleOf } from './describe'
 import { FindingCause } from './FindingCause'
 import './health.css'
+import { listedTitle, rejectedRecordsOf } from './listed'
 
 interface Props {
   cluster: Cluster
@@ -44,20 +44,22 @@ export function FindingList({ cluster, findings, omitted = 0, compact = false, l
 }
 
 function CompactRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
-  const { to } = actionOf(cluster, finding, useTodo(cluster).items)
-  const title = titleOf(finding)
+  const { items } = useTodo(cluster)
+  const { to } = actionOf(cluster, finding, items)
+  const title = listedTitle(finding, items)
   return <li><StatusBadge tone={severityTone(finding.severity)} iconOnly /><a className="cut" href={to} title={title}>{title}</a></li>
 }
 
 function FullRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
-  const { label, to } = actionOf(cluster, finding, useTodo(cluster).items)
-  const title = titleOf(finding)
+  const { items } = useTodo(cluster)
+  const { label, to } = actionOf(cluster, finding, items)
+  const title = listedTitle(finding, items)
   return (
     <li data-condition={finding.condition}>
       <StatusBadge tone={severityTone(finding.severity)} iconOnly />
       <div className="grow">
         <div className="findings-title">{title}</div>
-        <FindingCause cluster={cluster} of={finding} />
+        {rejectedRecordsOf(finding, items) ? <div className="small quiet">{t('todo.help.rejected_records')}</div> : <FindingCause cluster={cluster} of={finding} />}
         <Affected cluster={cluster} of={finding.affected} />
         {finding.caused_by && <div className="small quiet">{t('health.causedBy', { name: finding.caused_by })}</div>}
       </div>

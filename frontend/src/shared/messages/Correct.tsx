@@ -7,6 +7,7 @@ import { ServerText } from '../ui/Cause'
 import { resend } from './queries'
 import { ResentItems } from './ResendProgress'
 import { newKey } from './sendAll'
+import { ResendDuringPause } from '../integrations/Paused'
 import { traceAt } from '../router/behind'
 import { go } from '../router/router'
 import { Confirm } from '../ui/Confirm'
@@ -44,6 +45,7 @@ export function CorrectDialog({ cluster, id, stay = false, notes = [], onClose }
       aside={original && <CopyCommand cluster={cluster} words={['messages', 'correct', id]} />}
     >
       {notes.map((note) => <p key={note} className="warn-text">{note}</p>)}
+      <ResendDuringPause cluster={cluster} of={plan.data} />
       <Shown of={plan} isNew>
         {([message]) => message?.editable
           ? <Editor original={message.editable} warning={message.warning} draft={draft} tooLarge={tooLarge} onChange={setDraft} />

@@ -29,7 +29,7 @@ export function LifeCycleMark({ message }: { message: Message }) {
 }
 
 /** The state of a message that needs or needed action, and otherwise its outcome. */
-export const StatusMark = ({ message }: { message: Message }) => (states[stateOf(message)] ? <LifeCycleMark message={message} /> : <OutcomeMark outcome={message.outcome} records={message.records} status={message.status} />)
+export const StatusMark = ({ message }: { message: Message }) => (states[stateOf(message)] ? <LifeCycleMark message={message} /> : <OutcomeMark outcome={message.outcome} records={message.records} status={message.transport === 'file' ? undefined : message.status} />)
 
 export function Resolved({ cluster, message: { resolution, cid } }: { cluster: Cluster; message: Message }) {
   if (!resolution) return null

@@ -8,6 +8,7 @@ import { resend } from './queries'
 import { ResendProgress, ResentItems } from './ResendProgress'
 import { countsOf, newKey } from './sendAll'
 import { useResend } from './useResend'
+import { ResendDuringPause } from '../integrations/Paused'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { Missing } from '../ui/Missing'
@@ -54,6 +55,7 @@ export function ResendDialog({ cluster, ids, query, total, skipResolved, onClose
         {({ items, coverage }) => (
           <>
             <Missing coverage={coverage} />
+            <ResendDuringPause cluster={cluster} of={items} />
             {repeats.length > 0 && (
               <div className="box warn" role="alert">
                 <strong>{t('resend.repeats', { n: repeats.length })}</strong> {t('resend.repeats.help')}

@@ -16,6 +16,7 @@ import { most, Rest } from '../ui/Rest'
 import { Failed, Shown } from '../ui/states'
 import { t } from '../../text'
 import { withLabels } from './labels'
+import { ResendDuringPause } from '../integrations/Paused'
 import { corrected, fieldsOf, isAmbiguous, type RecordField, unparsed } from './recordFields'
 import './records.css'
 
@@ -29,7 +30,7 @@ const withChoices = (record: unknown, choices: Edits): unknown => (isObject(reco
 async function load(cluster: Cluster, of: IntegrationRejectedRecord, signal: AbortSignal) {
   const [message] = (await resend(cluster, { ids: [of.id], dry_run: true, edit: true }, signal)).items
   const record = message?.editable?.text === undefined ? undefined : readJSON(message.editable.text)
-  return { record, warning: message?.warning, error: message?.error }
+  return { record, service: message?.service, warning: message?.warning, error: message?.error }
 }
 
 export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: IntegrationRejectedRecord; onClose: () => void }): ReactNode {
@@ -62,6 +63,7 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
     >
       {send.data ? <div className="box bad" role="alert"><strong>{t('integrations.correct.failed')}</strong> {errorText(send.data.error)}</div> : <div className="box warn"><Explained cause={of.cause} text={withLabels(of.reason)} /></div>}
       {warning && <div className="box warn">{warning}</div>}
+      <ResendDuringPause cluster={cluster} of={original.data && [original.data]} />
       <p>{t('integrations.correct.help')}</p>
       {typeof row === 'string' && <p>{t('integrations.correct.unparsed')} <code>{row}</code></p>}
       <Shown of={original}>

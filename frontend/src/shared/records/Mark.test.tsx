@@ -1,5 +1,6 @@
 import { renderToStaticMarkup } from 'react-dom/server'
 import { expect, it } from 'vitest'
+import type { IntegrationRun } from '../../api/types'
 import { IntegrationMark } from './Mark'
 
 it.each([
@@ -7,6 +8,7 @@ it.each([
   [{ missing: ['amount'] }, 'Critical'],
   [{ failed: 1 }, 'Critical'],
   [{ unresolved: 2 }, 'Warning'],
+  [{ last: { state: 'failed' } as IntegrationRun }, 'Warning'],
   [{ model_error: 'no source' }, 'Warning'],
   [{ state: 'paused', missing: ['amount'] }, 'Paused'],
 ])('an integration with %o is %s', (problems, word) => {

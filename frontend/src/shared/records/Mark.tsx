@@ -12,13 +12,13 @@ export function Mark({ state }: { state: string }): ReactNode {
   return <StatusBadge tone={tones[state] ?? 'stopped'} label={stateText(state)} />
 }
 
-type Condition = Pick<IntegrationSummary, 'state' | 'missing' | 'failed' | 'unresolved' | 'model_error'>
+type Condition = Pick<IntegrationSummary, 'state' | 'missing' | 'failed' | 'unresolved' | 'model_error' | 'last'>
 
-/** An active integration is healthy only if none of its input awaits a person. */
-function problemOf({ state, missing, failed, unresolved, model_error: invalid }: Condition): Tone | undefined {
+/** An active integration is healthy only if its last run has not failed, and none of its input awaits a person. */
+function problemOf({ state, missing, failed, unresolved, model_error: invalid, last }: Condition): Tone | undefined {
   if (state !== 'active') return undefined
   if (missing || failed) return 'critical'
-  return unresolved > 0 || invalid ? 'warning' : undefined
+  return unresolved > 0 || invalid || last?.state === 'failed' ? 'warning' : undefined
 }
 
 export function integrationStateText(of: Condition): string {

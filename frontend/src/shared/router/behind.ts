@@ -33,6 +33,8 @@ export function sourceAt(cluster: string, service: string, place: string, versio
   return href(['c', cluster, 'services', service], { tab: 'source', file, line, hash: version })
 }
 
+export const integrationAt = (cluster: string, name: string): string => href(['c', cluster, 'integrations', name])
+
 /** The editor of an integration. `input` is the ID of a stored input that the editor loads as its sample. */
 export const editorAt = (cluster: string, name: string, input?: string): string => href(['c', cluster, 'guide'], { edit: name, rejected: input })
 

@@ -38,3 +38,47 @@ it.each([['orders-key', 's3cret'], ['another-key', undefined]])('sends the known
   await eventually(() => expect(sent).toHaveLength(1))
   expect(sent[0]?.headers).toEqual({ 'Content-Type': 'application/json', 'X-API-Key': header })
 })
+
+/** Sends a file to the channel of an integration, whose run and message then have these properties. */
+async function sendFile(run: object, message: object): Promise<void> {
+  const at = '2027-01-01T00:00:00Z'
+  const responses: Record<string, unknown> = {
+    send: { at, file: 'a.csv' },
+    integrations: { items: [{ name: 'stock', service: 'stock.run', sources: [{ definition: 'channel/inbox' }] }] },
+    runs: { runs: [{ id: 'r1', cid: 'c1', file: 'a.csv', started: at, counts: { read: 0, written: 0, skipped: 0, rejected: 0 }, ...run }] },
+    messages: { items: [{ id: 'm1', cid: 'c1', service: 'stock.run', source: 'a.csv/1', ...message }] },
+    rejected: { items: [{ id: 'line2' }] },
+    todo: { items: [] },
+  }
+  vi.stubGlobal('fetch', (url: string) => Promise.resolve(Response.json(responses[url.split('?')[0]?.split('/').at(-1) ?? ''])))
+  const queries = new QueryClient()
+  queries.setQueryData(['send-destination', 'bench', 'inbox'], { spec: { transport: 'file' }, security: [] })
+  const root = createRoot(document.createElement('div'))
+  onTestFinished(() => {
+    act(() => root.unmount())
+    vi.unstubAllGlobals()
+  })
+  await act(async () => root.render(
+    <MantineProvider>
+      <QueryClientProvider client={queries}><SendDialog cluster={cluster} channel="inbox" attachment={ofBase64('a.csv', 'YQ==')} onClose={() => undefined} /></QueryClientProvider>
+    </MantineProvider>,
+  ))
+  await act(async () => document.querySelector<HTMLElement>('[role=dialog] button[type=submit]')?.click())
+}
+
+const locked = { state: 'failed', error: 'crm: database is locked' }
+
+it.each([
+  ['is retried', locked, { state: 'retrying', diagnosis: { code: 'database_unavailable' } }, /retried automatically.*The database is locked.*Details/, ['Done']],
+  ['has failed permanently', locked, { state: 'failed' }, /No further attempt/, ['Done', 'Resend the stored message…']],
+  ['is invalid', locked, { state: 'failed', code: 'invalid_record' }, /No further attempt/, ['Done', 'Correct…']],
+  ['has rejected records', { state: 'done', counts: { read: 3, written: 1, skipped: 0, rejected: 2 } }, { state: 'done' }, /Warning.*2 rejected/, ['Done', 'Correct…']],
+  ['was processed', { state: 'done' }, { state: 'done' }, /Completed/, ['Send again', 'Done']],
+])('the primary action for a file that %s is no second copy', async (_, run, message, text, buttons) => {
+  await sendFile(run, message)
+  await eventually(async () => {
+    await act(async () => undefined)
+    expect(document.querySelector('.send [role=status]')?.textContent).toMatch(text)
+    expect([...document.querySelectorAll('.dialog-buttons > button')].map((one) => one.textContent)).toEqual(buttons)
+  })
+})

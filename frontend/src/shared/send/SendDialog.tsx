@@ -6,9 +6,13 @@ import { useDropTarget } from '../../api/dropTarget'
 import type { Opened } from '../../api/files'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { ChannelMessage, Cluster, SentMessage } from '../../api/types'
+import type { ChannelMessage, Cluster } from '../../api/types'
 import { bytes, t } from '../../text'
 import { requestOf } from '../activity/curl'
+import { PausedIntegration } from '../integrations/Paused'
+import { useIntegrationOfChannel } from '../integrations/queries'
+import type { Task } from '../todo/task'
+import { TaskDialog } from '../todo/TaskDialog'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { Dialog } from '../ui/Dialog'
@@ -16,6 +20,8 @@ import { pickFiles } from '../ui/file'
 import { Shown } from '../ui/states'
 import { KnownSecret } from './knownSecret'
 import { type Attachment, credentialHeader, encoded, isProduction, isTyped, maxMessage, ofFile, typeOf } from './message'
+import { NextSteps } from './NextSteps'
+import { useProgress } from './progress'
 import { type Destination, useDestination } from './queries'
 import { indented, Result, Unsent } from './Result'
 import './send.css'
@@ -25,8 +31,6 @@ export interface SendProps {
   channel: string
   /** Replaces the channel's example. */
   attachment?: Attachment | undefined
-  /** Shows what became of an accepted message. */
-  renderOutcome?: (sent: SentMessage) => ReactNode
   onSent?: () => void
   onClose: () => void
 }
@@ -61,20 +65,32 @@ function useMessage({ spec, input, security }: Destination, first: Attachment | 
 
 type Message = ReturnType<typeof useMessage>
 
-function Form({ cluster, channel, attachment, renderOutcome, onSent, onClose, to }: SendProps & { to: Destination }) {
+function Form({ cluster, channel, attachment, onSent, onClose, to }: SendProps & { to: Destination }) {
   const message = useMessage(to, attachment)
   const { transport } = message
   useDropTarget(message.attach)
   const send = useMutation({
     gcTime: 0, onSuccess: () => onSent?.(),
-    mutationFn: async () => api.sendMessage(cluster.id, { name: channel, body: await message.build() }, { headers: confirmed(cluster) }),
+    mutationFn: async (of: Message) => api.sendMessage(cluster.id, { name: channel, body: await of.build() }, { headers: confirmed(cluster) }),
   })
+  const last = send.variables
+  const isSameFile = last?.attachment === message.attachment // another file has no result yet
+  const isEdited = last?.text !== message.text || last.path !== message.path
+  const sent = isSameFile ? send.data : undefined
+  const integration = useIntegrationOfChannel(cluster.id, channel)
+  const progress = useProgress(cluster.id, channel, integration, sent)
+  const [task, setTask] = useState<Task>()
+  if (task) return <TaskDialog task={task} onClose={() => setTask(undefined)} />
+  const again = () => send.mutate(message)
+  const buttons = progress && progress.state !== 'refused' && !isEdited
+    ? <NextSteps cluster={cluster} integration={integration?.name} progress={progress} start={setTask} onAgain={again} onClose={onClose} />
+    : undefined
   const complete = !message.tooLarge && (transport !== 'file' || (message.attachment !== undefined && message.file !== ''))
   const words = ['send', channel, ...(transport === 'http' ? ['--path', message.path] : []), ...(message.hasBody ? ['-d', `@${message.file || 'message.json'}`] : [])]
   return (
     <Confirm
-      calm cluster={cluster} title={t('send.title', { name: channel })} action={t(send.isSuccess ? 'send.again' : 'send.go')} dismiss={t(send.isIdle ? 'action.cancel' : 'send.done')}
-      ready={complete} busy={send.isPending} aside={<CopyCommand cluster={cluster} words={words} />} onConfirm={() => send.mutate()} onClose={onClose}
+      calm cluster={cluster} title={t('send.title', { name: channel })} action={t(sent && !isEdited ? 'send.again' : 'send.go')} dismiss={t(send.isIdle ? 'action.cancel' : 'send.done')}
+      ready={complete} busy={send.isPending} buttons={buttons} aside={<CopyCommand cluster={cluster} words={words} />} onConfirm={again} onClose={onClose}
     >
       <div className="send">
         {isProduction(cluster) && <div className="box warn" role="alert">{t('send.production', { name: cluster.name })}</div>}
@@ -82,8 +98,9 @@ function Form({ cluster, channel, attachment, renderOutcome, onSent, onClose, to
         {transport === 'http' && <TextInput label={t('send.path', { method: message.method })} value={message.path} onChange={(event) => message.set({ path: event.currentTarget.value })} />}
         {message.hasBody && <Content of={message} />}
         {to.security.length > 0 && <Credential of={message} all={to.security} />}
-        {send.isError && <Unsent error={send.error} />}
-        {send.data && <Result key={send.data.at} cluster={cluster} channel={channel} sent={send.data} renderOutcome={renderOutcome} />}
+        {send.isError && isSameFile && <Unsent error={send.error} />}
+        {integration?.paused && <PausedIntegration cluster={cluster} name={integration.name} />}
+        {sent && progress && <Result key={sent.at + progress.state} cluster={cluster} channel={channel} sent={sent} progress={progress} hasRuns={integration !== undefined && !integration.outdated} />}
       </div>
     </Confirm>
   )

@@ -20,14 +20,16 @@ interface Props {
   /** Stands at the left of the buttons, such as the command of the act. */
   aside?: ReactNode
   size?: 'lg' | 'xl'
+  /** Replaces both buttons once the action has run. The form then cannot be submitted. */
+  buttons?: ReactNode
   children: ReactNode
   onConfirm: () => void
   onClose: () => void
 }
 
-export function Confirm({ cluster, title, action, dismiss = t('action.cancel'), busy = false, ready: able = true, calm = false, size = 'lg', aside, children, onConfirm, onClose }: Props) {
+export function Confirm({ cluster, title, action, dismiss = t('action.cancel'), busy = false, ready: able = true, calm = false, size = 'lg', aside, buttons, children, onConfirm, onClose }: Props) {
   const name = useTypedName(cluster)
-  const ready = able && !busy && name.right
+  const ready = able && !busy && name.right && !buttons
   return (
     <Dialog onClose={onClose} title={title} size={size}>
       <form
@@ -37,11 +39,15 @@ export function Confirm({ cluster, title, action, dismiss = t('action.cancel'), 
         }}
       >
         {children}
-        <TypedName of={name} mt="md" data-autofocus />
-        <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
+        {!buttons && <TypedName of={name} mt="md" data-autofocus />}
+        <div className="row end dialog-buttons">
           <span className="grow">{aside}</span>
-          <Button variant="default" onClick={onClose}>{dismiss}</Button>
-          <Button {...(!calm && { color: 'red' })} type="submit" disabled={!ready} loading={busy}>{action}</Button>
+          {buttons ?? (
+            <>
+              <Button variant="default" onClick={onClose}>{dismiss}</Button>
+              <Button {...(!calm && { color: 'red' })} type="submit" disabled={!ready} loading={busy}>{action}</Button>
+            </>
+          )}
         </div>
       </form>
     </Dialog>

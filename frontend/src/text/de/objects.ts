@@ -33,6 +33,7 @@ export const objects = {
   'objects.files.incomplete': 'Die Liste ist möglicherweise unvollständig:',
   'objects.files.more': '{n} weitere werden nicht angezeigt. Suchen Sie nach dem Dateinamen.',
   'objects.files.notDone': '{name} wurde nicht erledigt: {error}',
+  'objects.files.paused': 'Der Ordner wird während der Pause nicht gelesen, daher werden seine Dateien nicht aufgelistet. Sie bleiben bis zum Fortsetzen dort.',
   'objects.files.retry': 'Wiederholen',
   'objects.files.retryOne': '{name} wiederholen',
   'objects.files.running': '{name} wird verarbeitet.',

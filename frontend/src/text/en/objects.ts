@@ -32,6 +32,7 @@ export const objects = {
   'objects.files.incomplete': 'The list may be incomplete:',
   'objects.files.more': '{n} more not shown. Search by name to find a file.',
   'objects.files.notDone': '{name} was not resolved: {error}',
+  'objects.files.paused': 'The folder is not read during the pause, so its files are not listed. They stay there until you resume.',
   'objects.files.retry': 'Retry',
   'objects.files.retryOne': 'Retry {name}',
   'objects.files.running': '{name} is being processed.',

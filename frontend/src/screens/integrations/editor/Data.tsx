@@ -1,14 +1,14 @@
 // The sample's records at the selected part.
 import { Loader, SegmentedControl } from '@mantine/core'
 import { Table2 } from 'lucide-react'
-import { memo, useState } from 'react'
+import { memo, useMemo, useState } from 'react'
 import { shown, writeJSON } from '../../../api/json'
 import type { IntegrationPreviewData, IntegrationPreviewRejection } from '../../../api/types'
 import { withLabels } from '../../../shared/records/labels'
 import { Original } from '../../../shared/ui/Cause'
 import { Blank } from '../../../shared/ui/states'
 import { t } from '../../../text'
-import { cellsOf } from './cells'
+import { cellsOf, unwrapped } from './cells'
 import { useEditing } from './context'
 import { More } from './controls'
 import type { Entry } from './parts'
@@ -43,6 +43,8 @@ function Stage({ entry: { stage, member, rejects }, data }: { entry: Entry; data
   const before = member && ((member.list === 'steps' ? data.steps.slice(0, member.index) : data.steps).findLast((one) => !one.incomplete) ?? data.source)
   const isIncomplete = !stage || stage.incomplete === true
   const { count, records } = (side === 'before' || isIncomplete ? before : stage) ?? data.source
+  const target = member?.list === 'targets' && records === stage?.records ? targets[member.index] : undefined
+  const displayed = useMemo(() => (target ? records.map((record) => unwrapped(target, record)) : records), [target, records])
   const rejected = data.rejected.filter((one) => !member || one.stage === rejects)
   return (
     <>
@@ -51,7 +53,7 @@ function Stage({ entry: { stage, member, rejects }, data }: { entry: Entry; data
         <span className="grow small quiet">{t('builder.records', { n: count })}{count > records.length && `, ${t('builder.data.first', { n: records.length })}`}</span>
         {before && !isIncomplete && <SegmentedControl aria-label={t('builder.preview')} value={side} onChange={setSide} data={[{ value: 'before', label: t('builder.data.input') }, { value: 'after', label: t('builder.data.output') }]} />}
       </div>
-      {records.length > 0 && <Records records={records} asDocuments={member?.list === 'targets' && !targets[member.index]?.sql && records === stage?.records} />}
+      {records.length > 0 && <Records records={displayed} asDocuments={target !== undefined && !target.sql} />}
       {rejected.length > 0 && <Rejected all={rejected} />}
       {data.truncated && <p className="small quiet">{t('builder.preview.more')}</p>}
       {member?.list === 'targets' && !isIncomplete && <p className="small quiet">{t('builder.preview.help')}</p>}

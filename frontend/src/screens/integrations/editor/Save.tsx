@@ -7,14 +7,16 @@ import { confirmed } from '../../../api/role'
 import type { IntegrationModel, IntegrationNewDefinition, IntegrationSample, IntegrationSaved, IntegrationSaveRequest } from '../../../api/types'
 import { Changes } from '../../../shared/changes/Changes'
 import { FileDiff } from '../../../shared/changes/FileDiff'
+import { IntegrationChanges } from '../../../shared/changes/IntegrationChanges'
 import { newKey } from '../../../shared/connections/apiKey'
 import { Confirm } from '../../../shared/ui/Confirm'
 import { kindName } from '../../../shared/ui/kinds'
 import { Failed, Shown } from '../../../shared/ui/states'
 import { t } from '../../../text'
 import { isUsed, typeOf } from './Connection'
-import { problemText, useEditing } from './context'
+import { isWithin, problemText, useEditing } from './context'
 import { put } from './draft'
+import { entriesOf } from './parts'
 
 export interface Outcome {
   model: IntegrationModel
@@ -65,8 +67,9 @@ export function Save({ onSaved, onClose }: { onSaved: (outcome: Outcome) => void
   )
 }
 
-function Plan({ plan: { changes, files, warnings } }: { plan: IntegrationSaved }) {
-  const { cluster, draft: { opened, model, preview } } = useEditing()
+function Plan({ plan: { changes, files, warnings, integration } }: { plan: IntegrationSaved }) {
+  const { cluster, draft } = useEditing()
+  const { opened, model, preview } = draft
   const { written = 0, rejected = 0, skipped = 0 } = preview?.data?.counts ?? {}
   const fails = preview?.error !== undefined || (written === 0 && rejected > 0)
   const outcome = fails ? [t('builder.save.fails')] : written === 0 && skipped > 0 ? [t('builder.save.skips')] : []
@@ -77,17 +80,21 @@ function Plan({ plan: { changes, files, warnings } }: { plan: IntegrationSaved }
     const [, index, field] = /^targets\.(\d+)(?:\.fields\.(\d+))?/.exec(problem.at) ?? []
     const target = model.targets[Number(index)]
     if (['on_invalid', 'order', 'source.query.sql'].includes(problem.at)) return problemText(problem)
-    return `${[target?.name ?? problem.at, target?.fields?.[Number(field)]?.to].filter(Boolean).join(', ')}: ${problemText(problem)}`
+    const entry = entriesOf(draft).find(({ at }) => at !== '' && isWithin(problem.at, at))
+    const part = entry && [entry.title, entry.detail].filter(Boolean).join(' ')
+    return `${[part ?? t('builder.general'), target?.fields?.[Number(field)]?.to].filter(Boolean).join(', ')}: ${problemText(problem)}`
   }
   const definitions = changes.filter((one) => one.kind !== 'service')
+  const diffs = <div className="changes">{files.map((file) => <FileDiff key={file.path} file={file} open={file.path === 'integration.yaml'} />)}</div>
   return (
     <>
       {[...outcome, ...warnings.map(translated)].map((line) => <div key={line} className="box warn small">{line}</div>)}
       {opened ? (
         <div>
           {changes.length + files.length === 0 && <p>{t('builder.save.same')}</p>}
+          {integration && files.length > 0 && <IntegrationChanges diff={integration} />}
           {definitions.length > 0 && <Changes cluster={cluster} changes={definitions} />}
-          <div className="changes">{files.map((file) => <FileDiff key={file.path} file={file} open={file.path === 'integration.yaml'} />)}</div>
+          {integration ? files.length > 0 && <details className="fold"><summary>{t('parts.details')}</summary>{diffs}</details> : diffs}
         </div>
       ) : (
         <>

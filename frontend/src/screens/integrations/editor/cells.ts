@@ -1,6 +1,7 @@
 // Flattens the records of a preview for display.
 import { isObject } from '../../../api/pointer'
-import { bytes, t } from '../../../text'
+import type { IntegrationTarget } from '../../../api/types'
+import { bytes, optionalText, t } from '../../../text'
 
 /** The values and lists of a record, by dotted name. A file's content is represented by its size. */
 export function cellsOf(value: unknown, name = ''): [string, unknown][] {
@@ -12,3 +13,14 @@ export function cellsOf(value: unknown, name = ''): [string, unknown][] {
 /** The values of a record, and of the first element of each list, by the label of their path. */
 export const examplesOf = (record: unknown, parent = ''): [string, unknown][] =>
   cellsOf(record, parent).flatMap(([name, value]) => (Array.isArray(value) ? examplesOf(value[0], `${name}[]`) : [[name, value]]))
+
+/** The member of a target's input that holds mapped fields. */
+const wrapperOf = ({ http, publish, sql }: IntegrationTarget): string | undefined => (http || publish ? 'json' : sql?.mode === 'replace' ? 'key' : undefined)
+
+/** Replaces the wrapper of a target's input with its fields. The other members get labels. */
+export function unwrapped(target: IntegrationTarget, record: unknown): unknown {
+  const wrapper = wrapperOf(target)
+  if (wrapper === undefined || !isObject(record)) return record
+  return Object.fromEntries(Object.entries(record).flatMap(([name, value]): [string, unknown][] =>
+    (name === wrapper && isObject(value) ? Object.entries(value) : [[optionalText(`builder.data.member.${name}`) ?? name, value]])))
+}

@@ -2,10 +2,10 @@
 import type { ReactNode } from 'react'
 import type { MergeItem } from '../../../api/types'
 import { FileDiff } from '../../../shared/changes/FileDiff'
+import { IntegrationChanges } from '../../../shared/changes/IntegrationChanges'
 import { listed } from '../../../shared/changes/RollBack'
 import { dependencyFile } from '../../../shared/packages/files'
 import { t } from '../../../text'
-import { IntegrationChanges } from './IntegrationChanges'
 import type { Planned } from './plans'
 
 export function CodeDiff({ entry: { plan }, item, open }: { entry: Planned; item: MergeItem; open: boolean }): ReactNode {

@@ -1,6 +1,6 @@
 import { renderToStaticMarkup } from 'react-dom/server'
 import { expect, it } from 'vitest'
-import type { IntegrationDiff } from '../../../api/types'
+import type { IntegrationDiff } from '../../api/types'
 import { IntegrationChanges } from './IntegrationChanges'
 
 const lines = (diff: IntegrationDiff) => renderToStaticMarkup(<IntegrationChanges diff={diff} />).split(/<li[^>]*>/).slice(1).map((one) => one.replaceAll(/<[^>]+>/g, ''))

@@ -1,8 +1,9 @@
-// What a promotion changes in an integration, in the terms of its editor.
+// What a promotion or an edit changes in an integration, in the terms of its editor.
 import type { ReactNode } from 'react'
-import type { IntegrationDiff, IntegrationPartChange, IntegrationSettingChange } from '../../../api/types'
-import { translated } from '../../../shared/form/labels'
-import { optionalText, t } from '../../../text'
+import type { IntegrationDiff, IntegrationPartChange, IntegrationSettingChange } from '../../api/types'
+import { optionalText, t } from '../../text'
+import { translated } from '../form/labels'
+import './parts.css'
 
 export function IntegrationChanges({ diff: { parts, manual_code: manualCode } }: { diff: IntegrationDiff }): ReactNode {
   return (

@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest'
+import type { Finding, TodoItem } from '../../api/types'
+import { isListed, listedTitle } from './listed'
+
+const finding = (more = {}) => ({ condition: 'unresolved', kind: 'service', name: 'stock.run', value: 2, ...more }) as Finding
+const records = { kind: 'rejected_records', subject: 'stock', service: 'stock.run', count: 2 } as TodoItem
+
+it('reports rejected records as those of their integration', () => {
+  expect(listedTitle(finding(), [records])).toBe('stock: 2 rejected records')
+  expect(listedTitle(finding(), [{ ...records, service: undefined }])).toBe('stock: 2 rejected records')
+  expect(listedTitle(finding({ value: 3 }), [records])).toBe('stock has 3 unresolved messages')
+  expect(listedTitle(finding(), [])).toBe('stock.run has 2 unresolved messages')
+})
+
+it('an item covers only the findings that it resolves', () => {
+  expect(isListed(finding(), [records])).toBe(true)
+  for (const other of [{ condition: 'error_rate' }, { condition: 'unknown_outcome' }, { name: 'orders.create' }, { kind: 'channel' }]) expect(isListed(finding(other), [records])).toBe(false)
+})

@@ -1,0 +1,35 @@
+import { useMutation, type UseMutationResult, useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query'
+import * as api from '../../api/operations'
+import { confirmed } from '../../api/role'
+import type { Cluster, IntegrationActivity, IntegrationSummary, List } from '../../api/types'
+import { t } from '../../text'
+import { notify, notifyFailure } from '../ui/notice'
+
+export const live = { staleTime: 0, refetchInterval: 3000 }
+
+/** For screens that only mention an integration. An earlier release has no list, and is not asked again. */
+export const useKnownIntegrations = (cluster: string, enabled = true): UseQueryResult<List<IntegrationSummary>> =>
+  useQuery({
+    queryKey: ['c', cluster, 'integrations'], enabled, retry: false, refetchInterval: ({ state }) => state.data !== undefined && 15_000,
+    queryFn: ({ signal }) => api.listIntegrations(cluster, {}, { signal }),
+  })
+
+export const useIntegrationOfChannel = (cluster: string, channel: string): IntegrationSummary | undefined =>
+  useKnownIntegrations(cluster).data?.items.find(({ sources }) => sources.some(({ definition }) => definition === `channel/${channel}`))
+
+export const useActivity = (cluster: string, name: string, enabled: boolean): UseQueryResult<IntegrationActivity> =>
+  useQuery({ ...live, enabled, queryKey: ['c', cluster, 'integrations', name, 'runs'], queryFn: ({ signal }) => api.listIntegrationRuns(cluster, { name }, { signal }) })
+
+type Verb = 'pause' | 'resume' | 'run'
+
+const controls = { pause: api.pauseIntegration, resume: api.resumeIntegration, run: api.runIntegration }
+
+export function useControl(cluster: Cluster, name: string): UseMutationResult<unknown, unknown, Verb> {
+  const queries = useQueryClient()
+  return useMutation({
+    mutationFn: (verb: Verb) => controls[verb](cluster.id, { name }, { headers: verb === 'pause' ? confirmed(cluster) : {} }),
+    onSuccess: (_, verb) => notify(t(`integrations.done.${verb}`, { name })),
+    onError: notifyFailure,
+    onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id, 'integrations'] }),
+  })
+}
