@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { until } from './kit.mjs'
+import { expectCommand } from './command.mjs'
 
 /** Begins a request that runs on a node until it is ended. */
 function slowRequest(traffic) {
@@ -50,7 +51,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
       assert.match(await card(name).innerText(), /CPU\s+\d+%\s+Memory\s+[\d.]+ \w+\s+Disk\s+\d+%\s+Requests\/s\s+[\d.]+/)
       assert.deepEqual(await card(name).evaluate((one) => [one, ...one.children].filter((row) => row.scrollWidth > row.clientWidth).map((row) => row.textContent)), [])
     }
-    await card(names[0]).getByText('balancer, scheduler, server').waitFor()
+    await card(names[0]).getByText('Load balancing, Jobs, Services').waitFor()
     await look('nodes-picture')
   })
   await step('the nodes keep the ODB: what they promise, and how each one is', async () => {
@@ -76,7 +77,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await page.getByRole('menuitem', { name: 'Drain' }).click()
     const dialog = page.getByRole('dialog')
     await dialog.getByText('1 in-flight request is allowed to finish').waitFor()
-    await dialog.getByText(`signalbox nodes drain ${first}`).waitFor()
+    await expectCommand(page, `signalbox nodes drain ${first}`)
     await look('nodes-drain')
     await dialog.getByRole('button', { name: 'Drain' }).click()
     const progress = page.locator('.drain', { hasText: first })
@@ -168,7 +169,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await look('restart-plan')
     await button('Restart 3 nodes').click()
     const dialog = page.getByRole('dialog')
-    await dialog.getByText('signalbox restart --rolling --wait').waitFor()
+    await expectCommand(page, 'signalbox restart --rolling --wait')
     await dialog.getByRole('button', { name: 'Restart 3 nodes' }).click()
     await restartIs('running')
     await page.locator(`[data-step="${first}"][data-state="draining"]`).getByText('1 request still in flight').waitFor()

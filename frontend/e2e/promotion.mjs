@@ -87,7 +87,7 @@ async function first({ page, step, look, button, test, prod, copy, compare, ente
     await enter(prod, 'outgoing/archive/url', prod.url)
     await page.getByLabel(/^Type/).fill('Production')
     await planned()
-    await page.getByRole('alert').getByText(/outgoing\/erp\/retries/).waitFor()
+    await page.getByRole('alert').getByText(/Connection erp › retries/).waitFor()
     assert.ok(await button('Promote to 1 cluster').isDisabled())
   })
   await step('what is selected arrives in one revision, and each cluster calls its own partner', async () => {

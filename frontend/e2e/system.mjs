@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
+import { expectCommand } from './command.mjs'
 
 const post = { method: 'POST', headers: { 'Content-Type': 'application/json' } }
 const demo = (name) => readFileSync(join(import.meta.dirname, '../../node/internal/ops/demo/samples', name), 'utf8')
@@ -91,7 +92,7 @@ async function balancer(kit) {
     await page.locator('.requests .tr.body', { hasText: cid }).waitFor()
     await look('system-balancer')
     await act('Drain')
-    await page.getByRole('dialog').getByText(`signalbox nodes drain ${name}`).waitFor()
+    await expectCommand(page, `signalbox nodes drain ${name}`)
     await page.getByRole('dialog').getByRole('button', { name: 'Drain' }).click()
     await page.locator(`[data-backend="${name}"][data-state="draining"]`).waitFor()
     const drain = page.locator('.drain', { hasText: name })
@@ -109,7 +110,7 @@ async function balancer(kit) {
     for (const weight of ['50', '100']) {
       await act('Weight')
       await page.getByRole('dialog').getByLabel('Weight', { exact: true }).fill(weight)
-      await page.getByRole('dialog').getByText(`signalbox nodes weight ${name} ${weight}`).waitFor()
+      await expectCommand(page, `signalbox nodes weight ${name} ${weight}`)
       await button('Set weight').click()
       await row.getByRole('cell', { name: weight, exact: true }).waitFor()
     }

@@ -16,7 +16,7 @@ export const book = service({ name: "todo.book", handle(ctx, input: any) {
 
 const channelOf = (name) => ({ kind: 'channel', name, spec: { transport: 'topic', topic: { name }, service: name, attempts: 1 } })
 
-async function approvals({ page, step, look, at, api, button, heading, until }, post, card) {
+async function approvals({ page, step, look, at, api, heading, until }, post, card) {
   const run = async (id) => (await api(`workflow-run?workflow=todo.buy&id=${id}&content=false`)).body
   const entry = (id) => card('approval').getByRole('listitem').filter({ hasText: `Buy <b>${id}</b>?` })
   await step('the overview, the sidebar and the tab title show what waits', async () => {
@@ -31,18 +31,18 @@ async function approvals({ page, step, look, at, api, button, heading, until }, 
   await step('an approval shows its question, and is completed in place', async () => {
     await entry('P1').waitFor()
     await look('todo')
-    await entry('P1').getByRole('button', { name: 'Send “approved”' }).click()
+    await entry('P1').getByRole('button', { name: 'Approve' }).click()
     await page.getByRole('dialog').getByText('Buy <b>P1</b>?').waitFor()
     await look('todo-approval')
-    await button('Send').click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Approve' }).click()
     await until(async () => (await run('P1')).state === 'done', 'the run continues')
   })
   await step('a second response is explained as a conflict', async () => {
-    await entry('P2').getByRole('button', { name: 'Send “rejected”' }).click()
-    await page.getByText('Your response: “rejected”').waitFor()
+    await entry('P2').getByRole('button', { name: 'Reject' }).click()
+    await page.getByRole('dialog', { name: 'Reject' }).waitFor()
     await post('workflow-runs/signal', { runs: [{ workflow: 'todo.buy', id: 'P2' }], signal: 'approved' })
-    await button('Send').click()
-    await page.getByText('Another operator has probably acted first').waitFor()
+    await page.getByRole('dialog').getByRole('button', { name: 'Reject' }).click()
+    await page.getByText('Someone has already decided').waitFor()
     await page.keyboard.press('Escape')
     assert.deepEqual((await run('P2')).events.filter(({ kind }) => kind === 'signal').map(({ name }) => name), ['approved'])
   })

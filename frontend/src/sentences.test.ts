@@ -9,11 +9,12 @@ const exceptions: Readonly<Record<string, string>> = {
   'shared/activity/example.ts': 'an example in the description of a schema',
   'shared/changes/documents.ts': 'the file, document and line at the start of a validation error',
   'shared/form/helpParts.ts': 'the format of help tags',
+  'shared/ui/phrases.ts': 'the translation of a sentence that is displayed; its test compares each with the Go source',
   'shared/ui/readable.ts': 'a command line in a sentence that is displayed',
 }
 
 const comparedText = /(?:\.(?:includes|startsWith|endsWith|indexOf|split|replace|replaceAll)\(|[=!]== |\bcase )(['`])((?:(?!\1).)*)\1/g
-const pattern = /(?:[(=,:!|&?]|return) ?\/((?:\\.|\[(?:\\.|[^\]\n])*\]|[^/\\\n])+)\/[dgimsuy]*(?=[.,)]|$)/gm
+const pattern = /(?:[[(=,:!|&?]|return) ?\/((?:\\.|\[(?:\\.|[^\]\n])*\]|[^/\\\n])+)\/[dgimsuy]*(?=[.,)]|$)/gm
 
 /** Returns the literals with which source looks for English words. */
 function matchedSentences(source: string): string[] {

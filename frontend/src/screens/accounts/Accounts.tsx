@@ -15,6 +15,7 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
+import { readable } from '../../shared/ui/readable'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { Ago } from '../../shared/ui/time'
@@ -121,7 +122,7 @@ function Edit({ cluster, account, onClose }: { cluster: Cluster; account: Accoun
       onClose()
     },
   })
-  const fault = (pointer: string) => faultAt(act.error, pointer)
+  const fault = (pointer: string) => readable(faultAt(act.error, pointer) ?? '')
   return (
     <Dialog onClose={onClose} title={account ? t('account.editOne', { name: account.name }) : t('account.new')}>
       <form style={{ display: 'grid', gap: 'var(--sb-3)' }} onSubmit={(event) => { event.preventDefault(); act.mutate('save') }}>
@@ -131,7 +132,7 @@ function Edit({ cluster, account, onClose }: { cluster: Cluster; account: Accoun
         {account && <Switch label={t('account.disabled')} checked={value.disabled} onChange={(event) => setValue({ ...value, disabled: event.currentTarget.checked })} />}
         {account && locked(account) && <div className="box warn row"><span className="grow">{t('account.locked.help')}</span><Button variant="default" onClick={() => act.mutate('unlock')}>{t('account.unlock')}</Button></div>}
         <TypedName of={name} />
-        {act.isError && <Failed error={act.error} />}
+        {act.isError && <Failed error={act.error} placed={account ? ['/role'] : ['/name', '/role', '/password']} />}
         <div className="row end"><CopyCommand cluster={cluster} words={() => words(account, value)} /><span className="grow" /><Button variant="default" onClick={onClose}>{t('action.cancel')}</Button><Button type="submit" loading={act.isPending} disabled={!name.right}>{t('action.save')}</Button></div>
       </form>
     </Dialog>

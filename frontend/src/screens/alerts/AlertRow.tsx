@@ -29,7 +29,7 @@ export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: 
         {alert.unchecked && <div className="small alert-error">{t('alerts.unchecked', { reason: alert.unchecked })}</div>}
         <div className="row wrap small quiet">
           <For at={alert.since} />
-          <a href={href(['c', cluster.id, 'timeline'], { incident: alert.id })}>{t('alerts.incident')} <span className="mono">{alert.id}</span></a>
+          <a href={href(['c', cluster.id, 'timeline'], { incident: alert.id })} title={alert.id}>{t('alerts.history')}</a>
           {alert.acknowledged_by && <span className="badge" data-tone="accent">{t('alerts.acknowledgedBy', { by: alert.acknowledged_by })}</span>}
           {alert.muted_until && <span className="badge">{t('alerts.mutedUntil', { until: time(alert.muted_until) })}</span>}
           {alert.notifications?.map((one) => <Delivery key={one.notifier} cluster={cluster} of={one} />)}

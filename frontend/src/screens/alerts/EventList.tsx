@@ -5,8 +5,9 @@ import { href } from '../../shared/router/router'
 import { Blank, Shown } from '../../shared/ui/states'
 import { At } from '../../shared/ui/time'
 import { t } from '../../text'
+import { EventDetails } from './EventDetails'
 import { useEvents } from './queries'
-import { scopeOf } from './subject'
+import { objectLabel, scopeOf } from './subject'
 
 const types = ['fired', 'resolved', 'acknowledged', 'muted', 'unmuted', 'notified', 'notify_failed'] as const
 
@@ -17,7 +18,7 @@ export function EventList({ cluster, incident, limit, paged = false }: { cluster
     <Shown of={events} isNew>
       {({ pages }) => {
         const items = pages.flatMap((page) => page.items)
-        if (items.length === 0) return <Blank icon={History} title={t('alerts.events.none')}><p className="quiet">{t('alerts.events.help')}</p><a href={href(['c', cluster.id, 'alerts'])}>{t('place.alerts')}</a></Blank>
+        if (items.length === 0) return <Blank icon={History} title={t('alerts.events.none')}><p className="quiet">{t('alerts.events.help')}</p>{paged && <a href={href(['c', cluster.id, 'alerts'])}>{t('place.alerts')}</a>}</Blank>
         return (
           <>
             <table className="plain alert-events">
@@ -44,8 +45,8 @@ function EventRow({ cluster, event }: { cluster: Cluster; event: AlertEvent }) {
     <tr>
       <td><At at={event.at} /></td>
       <td><span className="badge" data-tone={toneOf(event)}>{type ? t(`alerts.event.${type}`) : event.type}</span></td>
-      <td>{event.incident ? <a href={href(['c', cluster.id, 'timeline'], { incident: event.incident })}>{event.object}</a> : scopeOf(event)}</td>
-      <td className="quiet">{[event.by, event.notifier, event.message].filter(Boolean).join(' · ')}</td>
+      <td>{event.incident ? <a href={href(['c', cluster.id, 'timeline'], { incident: event.incident })}>{objectLabel(event.object ?? '')}</a> : scopeOf(event)}</td>
+      <td className="quiet"><EventDetails event={event} /></td>
     </tr>
   )
 }

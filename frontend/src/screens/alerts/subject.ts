@@ -1,5 +1,6 @@
 import type { Alert, AlertMute } from '../../api/types'
 import type { Subject } from '../../shared/health/describe'
+import { labelOfID } from '../../shared/ui/kinds'
 import { t } from '../../text'
 
 /** Splits KIND/NAME. */
@@ -10,9 +11,15 @@ export function splitObject(object: string): { kind: string; name: string } {
 
 export const subjectOf = (alert: Alert): Subject => ({ ...alert, ...splitObject(alert.object) })
 
+/** Names the object of an alert. One that is not a definition, such as a node, has only its name. */
+export function objectLabel(object: string): string {
+  const label = labelOfID(object)
+  return label === object ? splitObject(object).name : label
+}
+
 /** Which alerts a mute covers. */
 export function scopeOf({ rule, object }: Pick<AlertMute, 'rule' | 'object'>): string {
-  if (rule && object) return t('alerts.scope.both', { rule, object })
+  if (rule && object) return t('alerts.scope.both', { rule, object: labelOfID(object) })
   if (rule) return t('alerts.scope.rule', { rule })
-  return object ? t('alerts.scope.object', { object }) : t('alerts.scope.all')
+  return object ? t('alerts.scope.object', { object: labelOfID(object) }) : t('alerts.scope.all')
 }

@@ -154,7 +154,7 @@ function Faults({ found, onOpen }: { found: Place[]; onOpen: (at: At) => void })
         {found.slice(0, 100).map((one, i) => (
           <li key={i}>
             {one.path && <button type="button" className="link" onClick={() => onOpen({ path: one.path ?? '', ...(one.line !== undefined && { at: { line: one.line, column: one.column ?? 1 } }) })}>{one.path}{one.line !== undefined && `:${one.line}`}</button>}{' '}
-            {one.document !== undefined && <span className="quiet">{t('apply.document', { n: one.document })}{one.key && ` (${labelOfID(one.key)})`}</span>} {one.pointer && <code>{one.pointer}</code>} {one.message}
+            {one.document !== undefined && <span className="quiet">{t('apply.document', { n: one.document })}{one.key && ` (${labelOfID(one.key)})`}</span>} {one.pointer && <code>{one.pointer}</code>} {readable(one.message)}
           </li>
         ))}
       </ul>

@@ -7,6 +7,7 @@ import type { AuditEntry, Cluster } from '../../api/types'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { filterOf, times } from '../../shared/list/filter'
 import { href, replace, type Route } from '../../shared/router/router'
+import { labelOfID } from '../../shared/ui/kinds'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
@@ -65,8 +66,8 @@ function Log({ cluster, route }: { cluster: string; route: Route }) {
 /** The subject links to its revision, which lists all changed objects. */
 function Subject({ cluster, row }: { cluster: string; row: AuditEntry }) {
   const more = furtherChanges(row)
-  if (!row.revision) return <span title={row.subject}>{row.subject}</span>
-  const name = <span className="cut" title={row.subject}>{row.subject || t('history.revision', { n: row.revision })}</span>
+  if (!row.revision) return <span title={row.subject}>{labelOfID(row.subject ?? '')}</span>
+  const name = <span className="cut" title={row.subject}>{labelOfID(row.subject ?? '') || t('history.revision', { n: row.revision })}</span>
   return <a className="row" tabIndex={-1} href={href(['c', cluster, 'history', 'compare'], { from: String(row.revision - 1), to: String(row.revision) })}>{name}{more > 0 && <span className="badge">{t('audit.more', { n: more })}</span>}</a>
 }
 

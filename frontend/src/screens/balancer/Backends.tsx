@@ -4,9 +4,9 @@ import { sees } from '../../api/role'
 import type { Backend, Cluster, Node } from '../../api/types'
 import { Acts, actsOf, type Wanted } from '../../shared/nodes/Acts'
 import { nodePath } from '../../shared/nodes/node'
-import { rotationText } from '../../shared/nodes/rotation'
+import { rotationOf, rotationText } from '../../shared/nodes/rotation'
 import { href } from '../../shared/router/router'
-import { ServerText } from '../../shared/ui/Cause'
+import { ServerText, Summarized } from '../../shared/ui/Cause'
 import { most, Rest } from '../../shared/ui/Rest'
 import { StateBadge, StatusBadge } from '../../shared/ui/Status'
 import { Ago, For } from '../../shared/ui/time'
@@ -43,7 +43,7 @@ export function Backends({ cluster, list, nodes, ask }: Props) {
           {list.slice(0, most).map((one) => (
             <Fragment key={one.name}>
               <Row cluster={cluster} of={one} node={nodes.find((node) => node.name === one.name)} acting={acting} ask={ask} />
-              {one.why && <tr className="reason"><td colSpan={acting ? 11 : 10} className="small warn-text"><ServerText text={one.why} /></td></tr>}
+              {one.why && !isIntended(one, nodes) && <tr className="reason"><td colSpan={acting ? 11 : 10} className="small warn-text">{one.state === 'up' ? <ServerText text={one.why} /> : <Summarized summary={t('summary.backend')} text={one.why} />}</td></tr>}
             </Fragment>
           ))}
         </tbody>
@@ -53,12 +53,15 @@ export function Backends({ cluster, list, nodes, ask }: Props) {
   )
 }
 
+/** Whether an administrator has set the state, which then needs no explanation. */
+const isIntended = ({ name, state }: Backend, nodes: readonly Node[]): boolean => nodes.some((node) => node.name === name && node.rotation === state)
+
 function Row({ cluster, of, node, acting, ask }: { cluster: Cluster; of: Backend; node: Node | undefined; acting: boolean; ask: (wanted: Wanted) => void }) {
   return (
     <tr data-backend={of.name} data-state={of.state}>
       <td><a href={href(nodePath(cluster.id, of.name))}>{of.name}</a></td>
       <td className="whole">
-        {of.state === 'up' || of.state === 'down' ? <StateBadge state={of.state} /> : <StatusBadge tone="paused" label={rotationText(of.state)} />}
+        {of.state === 'up' || of.state === 'down' ? <StateBadge state={of.state} /> : <StatusBadge tone="paused" label={node?.rotation === of.state ? rotationOf(node) : rotationText(of.state)} />}
         <div className="small quiet"><For at={of.since} /></div>
       </td>
       {acting && <td>{node && <Acts cluster={cluster} node={node} ask={ask} />}</td>}

@@ -5,6 +5,7 @@ import { type ReactNode, useMemo, useState } from 'react'
 import type { Cluster, RequestRecord } from '../../api/types'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { href, replace, type Route } from '../../shared/router/router'
+import { Summarized } from '../../shared/ui/Cause'
 import { Cid } from '../../shared/ui/Cid'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
@@ -123,7 +124,7 @@ function One({ of }: { of: RequestRecord }) {
         <strong>{of.method} {of.path}</strong> {of.end ? t('balancer.ended', { took: took(of.total_ms), status: statusText(of) }) : t('balancer.runs', { took: took(of.total_ms) })}
       </p>
       <dl className="facts" style={{ margin: 0 }}>
-        {of.why && fact(t('overview.why'), <span className="bad-text">{of.why}</span>)}
+        {of.why && fact(t('overview.why'), <div className="bad-text">{of.end === 'done' ? of.why : <Summarized summary={t('summary.request')} text={of.why} />}</div>)}
         {fact(t('column.node'), of.backend || '–')}
         {fact(t('balancer.taken'), of.node)}
         {fact(t('balancer.client'), of.client)}

@@ -8,6 +8,7 @@ import type { Cluster, Parsed, SaveCluster, Shown } from '../../api/types'
 import { isSetupLink } from '../../shared/router/link'
 import { go, href } from '../../shared/router/router'
 import { Explained } from '../../shared/ui/Cause'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Loading } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -126,6 +127,7 @@ function Certainty({ shown, fingerprint, announced }: { shown: Shown | undefined
         {fingerprint && <><dt>{t('add.fingerprint')}</dt><dd className="mono">{fingerprint}</dd></>}
         {shown?.fingerprint && shown.fingerprint !== fingerprint && <><dt>{t('add.shown')}</dt><dd className="mono">{shown.fingerprint}</dd></>}
       </dl>
+      {shown?.reachable && !shown.matches && <CopyCommand words={['certificates', '--dir', 'DIR']} />}
     </div>
   )
 }

@@ -5,6 +5,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { call } from '../../api/http'
 import type { Cluster, SaveCluster } from '../../api/types'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -29,6 +30,7 @@ export function ChangedAuthority({ cluster, stored }: { cluster: Cluster; stored
         <dt>{t('foreign.saved')}</dt><dd className="mono">{cluster.fingerprint}</dd>
         <dt>{t('foreign.now')}</dt><dd className="mono">{now}</dd>
       </dl>
+      <CopyCommand words={['certificates', '--dir', 'DIR']} />
       <Checkbox label={t('add.trust')} checked={compared} onChange={(event) => setCompared(event.currentTarget.checked)} />
       <div className="row" style={{ marginTop: 'var(--sb-2)' }}><Button color="red" disabled={!compared} loading={trust.isPending} onClick={() => trust.mutate(now)}>{t('foreign.trust')}</Button></div>
       {trust.isError && <Failed error={trust.error} />}

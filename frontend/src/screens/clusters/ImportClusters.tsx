@@ -7,6 +7,7 @@ import { ofBrowser, type Opened } from '../../api/files'
 import type { Imported, ImportedCluster } from '../../api/types'
 import { show } from '../../shared/changes/Diff'
 import { href } from '../../shared/router/router'
+import { Summarized } from '../../shared/ui/Cause'
 import { pickFiles } from '../../shared/ui/file'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { Failed } from '../../shared/ui/states'
@@ -97,7 +98,7 @@ function Items({ imported, done, chosen, onChoose }: ItemsProps) {
             <td>{!done && (one.is === 'new' || one.is === 'differs') && <Checkbox aria-label={t('import.take', { name: one.cluster.name })} checked={chosen.has(i)} onChange={() => toggle(i)} />}</td>
             <td>{one.id ? <a href={href(['c', one.id])}>{one.cluster.name}</a> : one.cluster.name}<div className="quiet small mono cut">{one.cluster.fingerprint.slice(0, 30)}</div></td>
             <td className={one.is === 'broken' ? 'old' : one.taken ? 'new' : ''}>{t(`import.${one.is}`)}</td>
-            <td>{one.error ? <span className="small">{one.error}</span> : one.changes && one.changes.length > 0 ? <Changes one={one} /> : <span className="mono small">{one.cluster.urls.join(' ')}</span>}</td>
+            <td>{one.error ? <div className="small"><Summarized summary={t('summary.import')} text={one.error} /></div> : one.changes && one.changes.length > 0 ? <Changes one={one} /> : <span className="mono small">{one.cluster.urls.join(' ')}</span>}</td>
           </tr>
         ))}
       </tbody>

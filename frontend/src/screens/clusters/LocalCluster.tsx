@@ -8,6 +8,7 @@ import { confirmed } from '../../api/role'
 import type { Cluster, LocalCluster as Local, StartLocal } from '../../api/types'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { go, href } from '../../shared/router/router'
+import { Original } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -62,7 +63,7 @@ export function useLocalCluster(clusters: Cluster[]): { columns: ShownColumn<Clu
     <>
       {!cluster && <Offer {...controls} primary={clusters.length === 0} />}
       {change.isError && <div className="local-problem"><Failed error={change.error} /></div>}
-      {local.problem && <div className="box bad local-problem" role="alert"><strong>{t('local.crashed')}</strong><p>{local.problem}</p></div>}
+      {local.problem && <div className="box bad local-problem" role="alert"><strong>{t('local.crashed')}</strong><Original text={local.problem} /></div>}
       {resetting && (
         <Confirm {...(cluster && { cluster })} title={t('local.reset.title')} action={t('local.reset.go')} onClose={() => setResetting(false)} onConfirm={() => { setResetting(false); run('reset') }}>
           <p>{t('local.reset.help', { dir: local.dir })}</p>

@@ -188,7 +188,7 @@ function Detail({ row, a, b, onClose, onCopy }: DetailProps) {
         <button type="button" className="link" aria-label={t('action.close')} onClick={onClose}>✕</button>
       </div>
       {row.secrets > 0 && <p className="quiet small">{t('drift.sealed.help', { n: row.secrets })}</p>}
-      {row.kind === 'variable' && row.is === 'same' && a.id !== b.id ? <p className="quiet">{t('drift.variable')}</p> : (fields.length > 0 || row.is === 'same') && <DiffTable changes={fields} title={(pointer) => pointerTitle(schema, pointer)} heads={[b.name, a.name]} />}
+      {row.kind === 'variable' && row.is === 'same' && a.id !== b.id ? <p className="quiet">{t('drift.variable')}</p> : (fields.length > 0 || row.is === 'same') && <DiffTable changes={fields} fields={row.is === 'differs' ? schema : []} title={(pointer) => pointerTitle(schema, pointer)} heads={[b.name, a.name]} />}
       <SourceChanges cluster={b.id} codeFrom={a.id} changes={[row]} />
     </section>
   )

@@ -28,9 +28,9 @@ export function Conflict({ cluster, fields, base, mine, theirs, onMerged, onClos
     <Dialog onClose={onClose} title={t('conflict.title')} size="xl">
       <p>{t('conflict.what', { version: theirs.version })} <ChangedBy cluster={cluster} definition={theirs} />. {t('conflict.safe')}</p>
       <h2>{t('conflict.theirs')}</h2>
-      <DiffTable changes={result.theirs} title={(pointer) => pointerTitle(fields, pointer)} heads={[t('conflict.base'), t('conflict.now')]} />
+      <DiffTable changes={result.theirs} fields={fields} title={(pointer) => pointerTitle(fields, pointer)} heads={[t('conflict.base'), t('conflict.now')]} />
       <h2>{t('conflict.mine')}</h2>
-      <DiffTable changes={result.mine} title={(pointer) => pointerTitle(fields, pointer)} heads={[t('conflict.base'), t('conflict.draft')]} />
+      <DiffTable changes={result.mine} fields={fields} title={(pointer) => pointerTitle(fields, pointer)} heads={[t('conflict.base'), t('conflict.draft')]} />
       {result.conflicts.length > 0 && <h2>{t('conflict.both', { n: result.conflicts.length })}</h2>}
       {result.conflicts.map((conflict) => (
         <div className="box warn" key={conflict.pointer}>

@@ -101,5 +101,5 @@ function Entry({ cluster, fields, revision, open, children }: Pick<Props, 'clust
 }
 
 function ReadableDiff({ cluster, fields, changes }: Pick<Props, 'cluster' | 'fields'> & { changes: ReturnType<typeof withShortHashes> }) {
-  return <DiffTable changes={useReadableChanges(cluster.id, changes)} title={(pointer) => pointerTitle(fields, pointer)} />
+  return <DiffTable changes={useReadableChanges(cluster.id, changes)} fields={fields} title={(pointer) => pointerTitle(fields, pointer)} />
 }

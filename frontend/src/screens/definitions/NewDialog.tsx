@@ -9,6 +9,7 @@ import type { Kind, Written } from '../../api/types'
 import { Warnings } from '../../shared/changes/Warnings'
 import { check, type Fault, place, shownPointers } from '../../shared/form/check'
 import type { CreationProps } from '../../shared/form/creation'
+import { FaultText } from '../../shared/form/FaultText'
 import { type Field, fieldsOfKind, prune } from '../../shared/form/model'
 import { useNames } from '../../shared/form/names'
 import { useSaveWarnings } from '../../shared/form/useWarnings'
@@ -94,7 +95,7 @@ function Form(props: Props): ReactNode {
   return (
     // Ctrl-S must not reach the form behind the dialog.
     <fieldset ref={box} className="definition-dialog" disabled={busy} onKeyDown={(event) => { if ((event.ctrlKey || event.metaKey) && event.key === 's') event.preventDefault() }}>
-      {placed.rest.length > 0 && <div className="box bad" role="alert">{placed.rest.map((fault) => <div key={fault.pointer + fault.message}>{fault.message}</div>)}</div>}
+      {placed.rest.length > 0 && <div className="box bad" role="alert">{placed.rest.map((fault) => <div key={fault.pointer + fault.message}><FaultText fields={fields} of={fault} /></div>)}</div>}
       <Draft
         cluster={cluster} kind={kind} fields={fields} view="form" idPrefix={`new-${kind.name}-`} edit={{ ...edit, name: typedName }} setEdit={setEdit} onName={setOwnName} spec={spec}
         asksSystem={kind.name === 'outgoing' && types?.length !== 1} faults={faults} at={placed.at} warnings={[]} warningsAt={new Map()} writes onFaults={setTyping} onSave={() => submit(kind.pings === true)}

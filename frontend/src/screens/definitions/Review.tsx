@@ -68,7 +68,7 @@ export function Review(props: Props) {
           if (!refused && !busy) onSave(reason || because)
         }}
       >
-        <DiffTable changes={readable} secrets={secrets} title={(pointer) => pointerTitle(fields, pointer)} />
+        <DiffTable changes={readable} secrets={secrets} fields={fields} title={(pointer) => pointerTitle(fields, pointer)} />
         {users.length > 0 && <UserChanges cluster={cluster} users={users} />}
         <div style={{ marginTop: 'var(--sb-3)' }} role="status">
           {plan.isPending && <span className="quiet">{t('save.checking')}</span>}

@@ -192,9 +192,8 @@ function Tokens({ cluster, tokens }: { cluster: Cluster; tokens: ReturnType<type
           ))}
       </Shown>
       {wanted && (
-        <Confirm cluster={cluster} title={t('join.revokeOne', { id: wanted.id })} action={t('join.revoke')} busy={revoke.isPending} onConfirm={() => revoke.mutate(wanted.id)} onClose={() => setWanted(undefined)}>
+        <Confirm cluster={cluster} title={t('join.revokeOne', { id: wanted.id })} action={t('join.revoke')} busy={revoke.isPending} aside={<CopyCommand cluster={cluster} words={['token', 'revoke', wanted.id]} />} onConfirm={() => revoke.mutate(wanted.id)} onClose={() => setWanted(undefined)}>
           <p>{t('join.revoke.help')}</p>
-          <CopyCommand open cluster={cluster} words={['token', 'revoke', wanted.id]} />
           {revoke.isError && <Failed error={revoke.error} />}
         </Confirm>
       )}

@@ -19,7 +19,7 @@ import { WorkList } from '../../shared/nodes/Work'
 import { useActions } from '../../shared/router/actions'
 import { messagesAt } from '../../shared/router/behind'
 import { go, href } from '../../shared/router/router'
-import { ServerText } from '../../shared/ui/Cause'
+import { ServerText, Summarized } from '../../shared/ui/Cause'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { FailedCount } from '../../shared/ui/FailedCount'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -72,7 +72,7 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
         {(data) => (
           <>
             <Drains cluster={cluster} nodes={[data.node]} ask={ask} />
-            {data.error && <div className="box warn" role="status"><strong>{t('node.mute')}</strong> {data.error}. {t('node.old')}</div>}
+            {data.error && <div className="box warn" role="status"><strong>{t('node.mute')}</strong> <Summarized summary={t('node.old')} text={data.error} /></div>}
             {findings && <Panel title={t('node.findings')}><FindingList cluster={cluster} findings={findings} /></Panel>}
             {data.node.resources && <ResourceTiles resources={data.node.resources} />}
             <div className="halves">

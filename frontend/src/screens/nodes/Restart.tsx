@@ -11,6 +11,7 @@ import { rotationText } from '../../shared/nodes/rotation'
 import { interruptField, workStatus } from '../../shared/nodes/runningWork'
 import { InterruptChoice, UnknownWork, WorkList } from '../../shared/nodes/Work'
 import { href } from '../../shared/router/router'
+import { Original } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -93,11 +94,10 @@ function Begin({ cluster }: { cluster: Cluster }) {
         </Shown>
       )}
       {asked && plan.data && (
-        <Confirm cluster={cluster} title={t('restart.ask', { n: plan.data.nodes.length })} action={t('restart.begin', { n: plan.data.nodes.length })} busy={begin.isPending} onConfirm={() => begin.mutate()} onClose={() => setAsked(false)}>
+        <Confirm cluster={cluster} title={t('restart.ask', { n: plan.data.nodes.length })} action={t('restart.begin', { n: plan.data.nodes.length })} busy={begin.isPending} aside={<CopyCommand cluster={cluster} words={words} />} onConfirm={() => begin.mutate()} onClose={() => setAsked(false)}>
           <p>{t('restart.stops', { n: running })}</p>
           {!plan.data.checks.some((check) => check.id === 'work') && <UnknownWork cluster={cluster.id} />}
           {warned.map((check) => <div className="box warn" key={check.id}>{check.text}</div>)}
-          <CopyCommand open cluster={cluster} words={words} />
           {begin.isError && <Failed error={begin.error} />}
         </Confirm>
       )}
@@ -139,7 +139,7 @@ function Progress({ cluster, now, read }: { cluster: Cluster; now: RollingRestar
           {now.state === 'running' && may(cluster, 'operator') && <Button variant="default" loading={abort.isPending} onClick={() => abort.mutate()}>{t('restart.abort')}</Button>}
           {going && <CopyCommand cluster={cluster} words={['restart', now.state === 'running' && may(cluster, 'operator') ? '--abort' : '--status']} />}
         </div>
-        {now.error && <p style={{ margin: 'var(--sb-2) 0 0' }}>{now.error}</p>}
+        {now.error && <Original text={now.error} />}
         <div className="small quiet" style={{ marginTop: 'var(--sb-2)' }}>
           {t('restart.by', { name: now.by ?? '' })} · <At at={now.begun} />
           {now.aborted_by && <> · {t('restart.abortedBy', { name: now.aborted_by })}</>}
@@ -177,7 +177,7 @@ function Steps({ cluster, steps }: { cluster: Cluster; steps: readonly RestartSt
             <a className="cut" href={href(nodePath(cluster.id, step.name))}><strong>{step.name}</strong></a>
             {at >= 0
               ? <ul className="chain">{chain.map((one, j) => <li key={one} data-done={j < at || step.state === 'done' || undefined} data-now={(j === at && going) || undefined}>{t(`step.${one}`)}</li>)}</ul>
-              : <span className={step.state === 'waiting' ? 'quiet' : undefined}><span style={{ fontWeight: step.state === 'failed' ? 600 : 400 }}>{t(`step.${step.state}` as Key)}</span>{step.error && (step.begun || step.state !== 'left') && <> · {step.error}</>}</span>}
+              : <span className={step.state === 'waiting' ? 'quiet' : undefined}><span style={{ fontWeight: step.state === 'failed' ? 600 : 400 }}>{t(`step.${step.state}` as Key)}</span>{step.error && (step.begun || step.state !== 'left') && <Original text={step.error} />}</span>}
             <span className="small quiet">
               {step.state === 'draining' && (step.work || step.work_unknown ? workStatus(step.work, step.in_flight) : t('drains.runs', { n: step.in_flight }))}
               {(step.state === 'restarting' || step.state === 'returning') && <For at={step.since} />}

@@ -8,6 +8,7 @@ import { keepText } from '../../shared/nodes/Keepers'
 import { LostNodes } from '../../shared/nodes/LostNodes'
 import { nodePath } from '../../shared/nodes/node'
 import { href } from '../../shared/router/router'
+import { Original } from '../../shared/ui/Cause'
 import { StatusBadge } from '../../shared/ui/Status'
 import { useStored } from '../../shared/ui/store'
 import { Ago, For } from '../../shared/ui/time'
@@ -59,7 +60,7 @@ function MemberState({ group, one }: { group: ODBGroup; one: ODBMember }) {
   if (!one.answers) return <StatusBadge tone="unreachable" />
   if (one.stopped) {
     const why = reasons.find((reason) => reason === one.stopped) ?? 'fault'
-    return <><StatusBadge tone="critical" label={t(`keep.stopped.${why}`)} wrap /> <div className="small">{one.error}</div></>
+    return <><StatusBadge tone="critical" label={t(`keep.stopped.${why}`)} wrap /> <div className="small"><Original text={one.error} /></div></>
   }
   if (group.comparison?.differences.some(({ node }) => node === one.name)) return <StatusBadge tone="critical" label={t('odb.differs.state')} />
   if (one.leader) return <><StatusBadge tone="ok" label={t('keep.leads')} /> <span className="quiet small"><For at={group.since} /></span></>

@@ -5,6 +5,7 @@ import { useState } from 'react'
 import { useVault } from '../../api/clusters'
 import { call, problemOf } from '../../api/http'
 import type { SetVault, Vault, VaultKind } from '../../api/types'
+import { Summarized } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { notify } from '../../shared/ui/notice'
 import { Failed, Shown } from '../../shared/ui/states'
@@ -44,7 +45,7 @@ function Known({ now }: { now: Vault }) {
         <dt>{t('vault.kept')}</dt><dd>{now.kind && t(`vault.${now.kind}`)}{now.locked && <span className="tag" style={{ marginLeft: 'var(--sb-2)' }}>{t('vault.locked')}</span>}</dd>
       </dl>
       <p className="quiet">{now.protects}</p>
-      {now.problem && <div className="box warn">{now.problem}</div>}
+      {now.problem && <div className="box warn"><Summarized summary={t('summary.vault')} text={now.problem} /></div>}
       {!now.keyring && <p className="quiet">{t('vault.noKeyring')}</p>}
       {!now.locked && <Move now={now} onMoved={told} />}
       <div className="row wrap" style={{ marginTop: 'var(--sb-3)' }}>

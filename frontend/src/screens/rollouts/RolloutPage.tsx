@@ -6,10 +6,12 @@ import { deleteRollout, isOpen, isRevertible, isUnfinished, rolloutsKey } from '
 import type { Cluster, Rollout, RolloutTarget } from '../../api/types'
 import { ClusterHealthMark } from '../../shared/health/HealthMark'
 import { go, href, replace } from '../../shared/router/router'
+import { ServerText, Summarized } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { notifyFailure } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
+import { readable } from '../../shared/ui/readable'
 import { Failed } from '../../shared/ui/states'
 import { StatusBadge } from '../../shared/ui/Status'
 import { type Key, t } from '../../text'
@@ -89,7 +91,7 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
             {target.revision !== undefined && target.state !== 'rolled_back' && <div><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a></div>}
             {rollout.source && target.changed && target.revision === undefined && <div>{t('promotion.nothing')}</div>}
             <Reason target={target} />
-            {detailOf(target)}
+            <Detail text={detailOf(target)} />
             <Calls rollout={rollout} target={target} cluster={cluster} />
           </div>
           {editable && (skipped || isOpen(target)) && <Button variant="default" style={{ flex: 'none' }} aria-label={`${action}: ${name}`} loading={toggle.isPending} onClick={() => toggle.mutate()}>{action}</Button>}
@@ -97,6 +99,12 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
       </td>
     </tr>
   )
+}
+
+/** The lines after the first are the server's error. */
+function Detail({ text = '' }: { text: string | undefined }) {
+  const [summary = '', ...original] = text.split('\n')
+  return original.length > 0 ? <Summarized summary={readable(summary)} text={original.join('\n')} /> : <ServerText text={summary} />
 }
 
 function detailOf({ state, excluded, detail }: RolloutTarget): string | undefined {

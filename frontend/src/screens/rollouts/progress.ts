@@ -1,6 +1,9 @@
 // The stored progress of a rollout, and what the steps of a run share.
 import { problemOf } from '../../api/http'
 import type { Rollout, RolloutTarget } from '../../api/types'
+import { causeText } from '../../shared/ui/Cause'
+import { pointerLabel, readable } from '../../shared/ui/readable'
+import { t } from '../../text'
 
 /** Fields to replace; undefined removes one. */
 type Patch<T> = { [K in keyof T]?: T[K] | undefined }
@@ -36,11 +39,17 @@ export function isUnavailable(error: unknown): boolean {
   return ['unreachable', 'timeout', 'unavailable', 'signed_out', 'unauthorized', 'vault_locked'].includes(problemOf(error).code)
 }
 
-/** The error with the causes that the server lists. */
+const isUnreachable = (error: unknown): boolean => ['unreachable', 'timeout'].includes(problemOf(error).code)
+
+/** The error with the causes that the server lists. A network error is translated. */
 export function messageOf(error: unknown): string {
-  const { detail, title, errors = [], messages = [] } = problemOf(error)
-  return [detail ?? title, ...errors.slice(0, 5).map((one) => `${one.pointer} ${one.message}`), ...messages.slice(0, 5).map((one) => `${one.file}:${one.line}: ${one.text}`)].join('; ')
+  const { detail, diagnosis, title, errors = [], messages = [] } = problemOf(error)
+  if (isUnreachable(error)) return [t('rollout.unreachable'), causeText(diagnosis)].filter(Boolean).join(' ')
+  return [detail ?? title, ...errors.slice(0, 5).map((one) => [pointerLabel(one.pointer), readable(one.message)].filter(Boolean).join(': ')), ...messages.slice(0, 5).map((one) => `${one.file}:${one.line}: ${one.text}`)].join('; ')
 }
+
+/** Appends a network error as a further line, which the page shows under Details. */
+export const withOriginal = (text: string, error: unknown): string => (isUnreachable(error) ? `${text}\n${problemOf(error).detail ?? ''}` : text)
 
 /** Waits, and rejects as soon as the run is paused. */
 export function wait(ms: number, signal: AbortSignal): Promise<void> {

@@ -74,7 +74,7 @@ async function follow(progress: Progress, cluster: string, signal: AbortSignal):
     silentSince = undefined
     if (now.state === 'done') return
     const state = t(`upgrade.state.${now.state}` as Key, { version: now.to ?? '' })
-    if (now.ended) throw new Error([state, now.error].filter(Boolean).join(' '))
+    if (now.ended) throw new Error([state, now.error].filter(Boolean).join('\n'))
     const detail = awaitedWork(now) ?? state
     if (detail !== progress.target(cluster).detail) await progress.set(cluster, { detail })
   }

@@ -4,7 +4,7 @@ import type { Rollout, RolloutTarget } from '../../api/types'
 import { t } from '../../text'
 import { verify } from './gate'
 import { baselineOf, observe } from './health'
-import { isUnavailable, messageOf, Postponed, type Progress } from './progress'
+import { isUnavailable, messageOf, Postponed, type Progress, withOriginal } from './progress'
 
 /**
  * Changes one cluster. It stores the state `applying` before it sends the change, and must recognize its
@@ -54,7 +54,7 @@ async function runTarget(progress: Progress, cluster: string, step: Step | strin
     if (signal.aborted) return
     const { state } = progress.target(cluster)
     if (!(error instanceof Postponed || isUnavailable(error))) await progress.set(cluster, { state: 'failed', detail: messageOf(error) })
-    else if (state === 'applying') await progress.set(cluster, { detail: t('rollout.uncertain', { why: messageOf(error) }) })
-    else await progress.set(cluster, { detail: messageOf(error) })
+    else if (state === 'applying') await progress.set(cluster, { detail: withOriginal(t('rollout.uncertain', { why: messageOf(error) }), error) })
+    else await progress.set(cluster, { detail: withOriginal(messageOf(error), error) })
   }
 }

@@ -10,6 +10,7 @@ import { href } from '../../shared/router/router'
 import { ServerText } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { ShellLine } from '../../shared/ui/CopyCommand'
+import { readable } from '../../shared/ui/readable'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
 import { withSettingLabels } from './labels'
@@ -35,7 +36,7 @@ export function Result({ done: { result, problem, existed, cluster: id }, restor
       </div>
       {result.root_command && <div className="box warn"><p>{result.blocked ? t('setup.root.blocked') : t('setup.root.floating')}</p><ShellLine line={result.root_command} /></div>}
       {problem && <div className="box bad" role="alert"><strong>{t('setup.problem')}</strong><div><ServerText text={problem} reword={withSettingLabels} /></div></div>}
-      {result.warnings?.map((warning) => <div key={warning} className="box warn"><ServerText text={warning} reword={withSettingLabels} /></div>)}
+      {result.warnings?.map((warning) => <div key={warning} className="box warn"><ServerText text={warning} reword={(text) => withSettingLabels(readable(text))} /></div>)}
       {cluster && !restored && may(cluster, 'admin') && <LostNodes cluster={cluster} replaced={result.node} />}
       {cluster && outdated && <Redirect cluster={cluster} urls={result.urls} clusters={clusters} />}
       {cluster && !outdated && (

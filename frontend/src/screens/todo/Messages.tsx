@@ -3,16 +3,16 @@ import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { useServices } from '../../api/queries'
 import { may } from '../../api/role'
-import type { OnceRecord, TodoRecord } from '../../api/types'
+import type { Message, OnceRecord, TodoRecord } from '../../api/types'
 import { fixAt } from '../../shared/messages/fix'
-import { errorText } from '../../shared/messages/words'
+import { errorText, failureText } from '../../shared/messages/words'
 import { businessKeys, decisionLabel, operation } from '../../shared/outcomes/labels'
 import { withLabels } from '../../shared/records/labels'
 import { editorAt, messagesAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { listedMessages } from '../../shared/todo/task'
-import { Explained } from '../../shared/ui/Cause'
-import { t, time } from '../../text'
+import { causeText, Explained, Original } from '../../shared/ui/Cause'
+import { optionalText, t, time } from '../../text'
 import { Entries, type ItemProps, LinkButton } from './parts'
 import { useContent } from './queries'
 
@@ -68,6 +68,12 @@ export function ChangedInput({ cluster, item: { subject, input } }: ItemProps): 
   )
 }
 
+/** Translates a failure that a connection has caused. A service's own error has no translation. */
+function connectionFailure(message: Message): string | undefined {
+  if (causeText(message.diagnosis)) return failureText(message)
+  return message.code?.startsWith('outgoing_') ? optionalText(`todo.failure.${message.code}`) : undefined
+}
+
 export function FailedMessages({ cluster, item, start, acts }: ItemProps): ReactNode {
   const { failure, messages, action } = item
   const services = useServices(cluster.id).data
@@ -78,9 +84,11 @@ export function FailedMessages({ cluster, item, start, acts }: ItemProps): React
   const orphaned = item.reason === 'orphaned'
   const fix = action === 'fix' && !orphaned && fixAt(cluster, services?.find((one) => one.name === failure.source_service), sample.place, cause)
   const corrects = action === 'correct'
+  const translated = connectionFailure(sample)
   return (
     <>
-      <p><a href={traceAt(cluster.id, next.cid, { message: next.id })}>{errorText(item.detail) || t('failures.status', { status: String(sample.status) })}</a></p>
+      <p><a href={traceAt(cluster.id, next.cid, { message: next.id })}>{translated ?? (errorText(item.detail) || t('failures.status', { status: String(sample.status) }))}</a></p>
+      {translated && <Original text={item.detail} />}
       <div className="row wrap end">
         <LinkButton to={messagesAt(cluster.id, { cause })}>{t('health.action.failures')}</LinkButton>
         {acts && <Button variant="default" onClick={() => start({ type: 'discard', cluster, selection })}>{t('messages.discard')}</Button>}

@@ -11,7 +11,7 @@ import { needsNewName } from '../../shared/todo/describe'
 import { Failed } from '../../shared/ui/states'
 import type { Verb } from '../../shared/workflows/actions'
 import { reasonLabel } from '../../shared/workflows/labels'
-import { lookOf } from '../../shared/workflows/responses'
+import { decisionOf, lookOf } from '../../shared/workflows/responses'
 import { t } from '../../text'
 import { Entries, type ItemProps, LinkButton } from './parts'
 import { useContent } from './queries'
@@ -34,7 +34,7 @@ export function Approvals(props: ItemProps): ReactNode {
           {ask ? <div className="todo-ask">{ask}</div> : !content.error && <div className="quiet">{t(loading ? 'state.loading' : 'workflows.ask.hidden')}</div>}
           <div className="row wrap small"><RunLink {...props} run={run} />{item.count > 1 && <Age since={run.since} due={run.due} />}</div>
         </div>
-        {acts && signals.map((signal) => <Button key={signal} {...lookOf(signal, signals)} disabled={loading} onClick={() => respond(signal)}>{t('workflows.signal.send', { name: signal })}</Button>)}
+        {acts && signals.map((signal) => <Button key={signal} {...lookOf(signal, signals)} disabled={loading} onClick={() => respond(signal)}>{decisionOf(signal, signals) ?? t('workflows.signal.send', { name: signal })}</Button>)}
       </li>
     )
   }

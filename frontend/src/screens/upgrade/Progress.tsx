@@ -5,6 +5,7 @@ import * as api from '../../api/operations'
 import { may } from '../../api/role'
 import type { Cluster, ClusterUpgrade, UpgradeStep } from '../../api/types'
 import { WorkList } from '../../shared/nodes/Work'
+import { Original } from '../../shared/ui/Cause'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
 import { At, For } from '../../shared/ui/time'
@@ -41,7 +42,7 @@ export function Progress({ cluster, now }: { cluster: Cluster; now: ClusterUpgra
           {abortable && <Button variant="default" loading={abort.isPending || abort.data === now.id} onClick={() => abort.mutate(now.id)}>{t('upgrade.abort')}</Button>}
           {running && <CopyCommand cluster={cluster} words={['upgrade', abortable ? '--abort' : '--status']} />}
         </div>
-        {now.error && <p style={{ margin: 'var(--sb-2) 0 0' }}>{now.error}</p>}
+        {now.error && <Original text={now.error} />}
         {now.state === 'failed' && <p style={{ margin: 'var(--sb-2) 0 0' }}>{t(now.committed ? 'upgrade.failed.committed' : 'upgrade.failed.rollback')}</p>}
         {forward && now.migrates && <div className="small">{t('upgrade.migrates')}</div>}
         <div className="small quiet" style={{ marginTop: 'var(--sb-2)' }}>
@@ -70,7 +71,7 @@ function Step({ step, size }: { step: UpgradeStep; size: number }) {
       <td>
         {step.work
           ? <><span className={step.error ? 'bad' : undefined}>{t(step.error ? 'work.timedOut' : 'work.waiting')}</span><WorkList work={step.work} /></>
-          : step.error ? <span className="bad">{step.error}</span> : step.waiting}
+          : step.error ? <Original text={step.error} /> : step.waiting}
         {step.state === 'preparing' && step.received > 0 && t('upgrade.received', { size: bytes(step.received), of: bytes(size) })}
       </td>
     </tr>

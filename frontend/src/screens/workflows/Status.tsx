@@ -6,7 +6,7 @@ import { href } from '../../shared/router/router'
 import { Original, ServerText } from '../../shared/ui/Cause'
 import { copyText } from '../../shared/ui/copy'
 import { At, In } from '../../shared/ui/time'
-import { lookOf } from '../../shared/workflows/responses'
+import { decisionOf, lookOf } from '../../shared/workflows/responses'
 import { optionalText, t } from '../../text'
 import type { Intent } from '../../shared/workflows/ActionDialog'
 import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered, retryingStep } from '../../shared/workflows/actions'
@@ -60,7 +60,7 @@ function Waiting(props: Props) {
       {reason === 'approval' && <p className={ask ? 'run-ask' : 'quiet'}>{ask ?? t('workflows.ask.hidden')}</p>}
       <p>{due ? <>{t(awaits ? 'workflows.timeout' : 'workflows.continues')} <In at={due} /> · <At at={due} /></> : t('workflows.noTimeout')}</p>
       <div className="row wrap">
-        {awaits?.map((signal) => <Act key={signal} {...props} preset={{ verb: 'signal', signal, isResponse: reason === 'approval' }} label={t('workflows.signal.send', { name: signal })} />)}
+        {awaits?.map((signal) => <Act key={signal} {...props} preset={{ verb: 'signal', signal, isResponse: reason === 'approval' }} label={(reason === 'approval' && decisionOf(signal, awaits)) || t('workflows.signal.send', { name: signal })} />)}
         <Act {...props} preset={{ verb: 'extend' }} />
       </div>
     </div>

@@ -1,11 +1,13 @@
 // Changes of definitions, grouped by what they do, each with its difference as YAML below it.
 import { Button } from '@mantine/core'
 import { memo, useState } from 'react'
+import { isObject } from '../../api/pointer'
 import type { Change, Cluster } from '../../api/types'
 import { t } from '../../text'
 import { href } from '../router/router'
 import { definitionLabel, kindName } from '../ui/kinds'
 import { type Group, grouped, keyOf } from './groups'
+import { withShortPem } from './ShortValue'
 import { SourceChanges } from './SourceChanges'
 import { withShortHashes } from './versions'
 import { yamlDiff } from './yamlDiff'
@@ -68,8 +70,14 @@ const Entry = memo(function Entry({ cluster, past, change, open: first }: { clus
 /** Under which name it is there now. */
 const name = (change: Change, past: boolean) => (past ? (change.new_name ?? change.name) : change.name)
 
+function withoutPem(value: unknown): unknown {
+  if (typeof value === 'string') return withShortPem(value)
+  if (Array.isArray(value)) return value.map(withoutPem)
+  return isObject(value) ? Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, withoutPem(inner)])) : value
+}
+
 export function YamlDiff({ diff, label }: { diff: Change['diff']; label: string }) {
-  const lines = yamlDiff(diff)
+  const lines = yamlDiff(diff.map((one) => ({ ...one, before: withoutPem(one.before), after: withoutPem(one.after) })))
   if (lines.length === 0) return <p className="quiet">{t('changes.nothing')}</p>
   return (
     <pre className="yaml lines" tabIndex={0} aria-label={t('changes.diff', { name: label })}>

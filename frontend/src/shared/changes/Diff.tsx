@@ -1,7 +1,10 @@
 // Differences as a table of before and after. What is secret is never shown.
 import { writeJSON } from '../../api/json'
+import { parsePointer } from '../../api/pointer'
 import { t } from '../../text'
+import type { Field } from '../form/model'
 import { veiled } from '../form/secrets'
+import { fieldAt, valueText } from '../form/valueText'
 import { isBinding } from '../values/binding'
 import { unsealed } from '../values/diff'
 
@@ -12,11 +15,14 @@ interface Props {
   heads?: [string, string]
   /** Names the value at a pointer, for a definition's fields. */
   title?: (pointer: string) => string
+  /** Shows values as the form with these fields does. */
+  fields?: readonly Field[]
 }
 
 const none: ReadonlySet<string> = new Set()
 
-export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), t('diff.after')], title }: Props) {
+export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), t('diff.after')], title, fields = [] }: Props) {
+  const text = (pointer: string, value: unknown): string => show(veiled(pointer, value, secrets, '•••'), fieldAt(fields, parsePointer(pointer)))
   if (changes.length === 0) return <p className="quiet">{t('diff.none')}</p>
   return (
     <table className="diff">
@@ -27,8 +33,8 @@ export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), 
         {changes.map((change) => (
           <tr key={change.pointer}>
             {title ? <td className="prose">{title(change.pointer) || '/'}</td> : <td>{change.pointer.slice(1) || '/'}</td>}
-            <td className={change.before === undefined ? 'quiet' : 'old'}>{show(veiled(change.pointer, change.before, secrets, '•••'))}</td>
-            <td className={change.after === undefined ? 'quiet' : 'new'}>{show(veiled(change.pointer, change.after, secrets, '•••'))}</td>
+            <td className={change.before === undefined ? 'quiet' : 'old'}>{text(change.pointer, change.before)}</td>
+            <td className={change.after === undefined ? 'quiet' : 'new'}>{text(change.pointer, change.after)}</td>
           </tr>
         ))}
       </tbody>
@@ -36,7 +42,9 @@ export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), 
   )
 }
 
-export function show(value: unknown): string {
+export function show(value: unknown, field?: Field): string {
+  const asInForm = valueText(field, value)
+  if (asInForm !== undefined) return asInForm
   if (value === undefined) return t('diff.unset')
   if (typeof value === 'string') return value === '' ? '""' : value
   if (isBinding(value)) return `{var: ${unsealed(value.var) as string}}`

@@ -1,19 +1,24 @@
 // A field's value in one short line, which can be expanded.
 import { type ReactNode, useState } from 'react'
 import { t } from '../../text'
+import type { Field } from '../form/model'
+import { valueText } from '../form/valueText'
 import { show } from './Diff'
 
 const maxLength = 160
 
 /** PEM blocks start alike, so their end identifies them. */
+export const withShortPem = (text: string): string =>
+  text.replaceAll(/-----BEGIN ([A-Z\d ]+)-----([^-]*)-----END \1-----/g, (_, label: string, body: string) => `${label} …${body.replaceAll(/\\[rn]|[\s=]/g, '').slice(-8)}`)
+
 export function shorten(text: string): string {
-  const line = text.replaceAll(/-----BEGIN ([A-Z\d ]+)-----([^-]*)-----END \1-----/g, (_, label: string, body: string) => `${label} …${body.replaceAll(/\\[rn]|[\s=]/g, '').slice(-8)}`).replaceAll(/[\r\n]+/g, ' ')
+  const line = withShortPem(text).replaceAll(/[\r\n]+/g, ' ')
   return line.length > maxLength ? `${line.slice(0, maxLength)}…` : line
 }
 
-export function ShortValue({ value, side }: { value: unknown; side?: 'source' | 'target' }): ReactNode {
+export function ShortValue({ value, field, side }: { value: unknown; field?: Field | undefined; side?: 'source' | 'target' }): ReactNode {
   const [whole, setWhole] = useState(false)
-  const text = typeof value === 'string' ? show(value) : show(value).replaceAll(/\n */g, ' ')
+  const text = typeof value === 'string' ? show(value, field) : valueText(field, value)?.replaceAll('\n', ', ') ?? show(value).replaceAll(/\n */g, ' ')
   const shown = whole ? text : shorten(text)
   return <><code data-side={side}>{shown}</code>{shown !== text && <> <button type="button" className="link" onClick={() => setWhole(true)}>{t('review.showAll')}</button></>}</>
 }

@@ -2,7 +2,7 @@
 import type { Cluster, Connection } from '../../api/types'
 import { t } from '../../text'
 import { href } from '../router/router'
-import { causeText } from '../ui/Cause'
+import { causeText, Summarized } from '../ui/Cause'
 import { StateBadge } from '../ui/Status'
 import { For } from '../ui/time'
 import { LastError } from './Partners'
@@ -15,7 +15,7 @@ export function ConnectionCards({ cluster, list }: { cluster: Cluster; list: rea
           <div className="row"><strong className="grow cut">{one.name}</strong>{one.enabled ? <StateBadge state={one.throttled_until && one.state !== 'down' ? 'throttled' : one.state} /> : <span className="quiet">{t('overview.disabled')}</span>}</div>
           <div className="quiet small">{one.type} · <For at={one.since} /></div>
           {one.down_on && <div className="small">{t('partner.downOn', { nodes: one.down_on.join(', ') })}</div>}
-          {one.error && (one.state === 'up' ? <div className="quiet small"><LastError connection={one} /></div> : <div className="small bad-text">{causeText(one.cause) ?? one.error}</div>)}
+          {one.error && (one.state === 'up' ? <div className="quiet small"><LastError connection={one} /></div> : <div className="small bad-text"><Summarized summary={causeText(one.cause) ?? t('summary.connection')} text={one.error} /></div>)}
         </a>
       ))}
     </div>

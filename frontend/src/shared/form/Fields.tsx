@@ -14,12 +14,13 @@ import './form.css'
 import { Help } from './Help'
 import { withTitles } from './helpText'
 import { Input } from './Input'
-import { labelOf, selectedHelp } from './labels'
+import { selectedHelp } from './labels'
 import { isAdvanced, isRequired, matching, type Placed, visibleFields } from './layout'
 import { ListInput, MapInput } from './Lists'
 import { boundTo, type Field } from './model'
 import { isType, rowsOf } from './order'
 import { SecretInput } from './Secret'
+import { valueText } from './valueText'
 import { VariableValue } from './VariableValue'
 
 export function Fields({ fields, at }: { fields: Field[]; at: Path }) {
@@ -128,7 +129,7 @@ function One(placed: Placed) {
         </label>
         {!readOnly && changed && <button type="button" className="link" onClick={() => change(at, getAt(stored, at))}>{t('form.undo')}</button>}
         {!readOnly && !changed && !isType(field) && value !== undefined && field.default !== undefined && !same(value, field.default) && (
-          <button type="button" className="link" onClick={() => change(at, undefined)}>{t('form.default', { value: labelOf(field, brief(field.default)) })}</button>
+          <button type="button" className="link" onClick={() => change(at, undefined)}>{t('form.default', { value: valueText(field, field.default) ?? brief(field.default) })}</button>
         )}
         {field.type !== 'map' && <BindButton field={field} at={at} id={id} />}
       </div>

@@ -8,7 +8,7 @@ import { same } from '../values/diff'
 import { useForm } from './context'
 import { Autocomplete, Select, Switch, Textarea, TextInput } from './controls'
 import { splitHelp } from './helpParts'
-import { common, type InputProps } from './inputProps'
+import { common, type InputProps, suggestions } from './inputProps'
 import { helpOf, labelOf } from './labels'
 import type { Field } from './model'
 import { isType } from './order'
@@ -33,7 +33,7 @@ function Offered(props: InputProps) {
   if (data && (value === undefined || typeof value === 'string')) {
     return (
       <Autocomplete
-        {...common(props, faults.has(pointerOf(at)))} data={data} limit={100} size="xs" value={value ?? ''} readOnly={readOnly} className="grow" style={{ maxWidth: 420 }} placeholder={hint(field)}
+        {...common(props, faults.has(pointerOf(at)))} {...suggestions(faults.has(pointerOf(at)))} data={data} limit={100} size="xs" value={value ?? ''} readOnly={readOnly} className="grow" style={{ maxWidth: 420 }} placeholder={hint(field)}
         onChange={(next) => change(at, next === '' ? undefined : next)}
       />
     )
@@ -91,7 +91,6 @@ function Choice(props: InputProps) {
   const renderOption: SelectProps['renderOption'] = ({ option, checked }) => (
     <div className="choice" data-checked={checked || undefined}>
       <span>{option.label}</span>
-      {option.label.toLowerCase() !== option.value.toLowerCase() && <code aria-hidden>{option.value}</code>}
       {explained.has(option.value) && <small aria-hidden>{explained.get(option.value)}</small>}
     </div>
   )

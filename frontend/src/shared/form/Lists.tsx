@@ -13,6 +13,7 @@ import { Input } from './Input'
 import { boundTo, type Field } from './model'
 import { SecretInput } from './Secret'
 import { credentialEncoding, isAuthorization } from './secrets'
+import { valueText } from './valueText'
 
 const single = new Set(['string', 'integer', 'number', 'boolean', 'duration', 'size', 'any'])
 
@@ -39,7 +40,7 @@ export function ListInput({ field, at }: { field: Field; at: Path }) {
   }
   return (
     <div className="items">
-      {!set && <div className="quiet small">{field.default !== undefined ? t('form.default.is', { value: writeJSON(field.default) }) : t('form.none')}</div>}
+      {!set && <div className="quiet small">{field.default !== undefined ? t('form.default.is', { value: valueText(field, field.default)?.replaceAll('\n', ', ') ?? writeJSON(field.default) }) : t('form.none')}</div>}
       {items.map((one, i) => (
         <div key={i}>
           <div className="item">

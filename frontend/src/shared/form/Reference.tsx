@@ -7,7 +7,7 @@ import { kindName } from '../ui/kinds'
 import { useForm } from './context'
 import { Autocomplete } from './controls'
 import { CreateButton } from './creation'
-import { common, type InputProps } from './inputProps'
+import { common, type InputProps, suggestions } from './inputProps'
 import { suitableTypes } from './labels'
 
 export function Reference(props: InputProps): ReactNode {
@@ -24,7 +24,7 @@ export function Reference(props: InputProps): ReactNode {
   return (
     <div className="row grow">
       <Autocomplete
-        {...common(props, faults.has(pointerOf(at)))} data={offered ?? []} limit={100} size="xs" value={name} readOnly={readOnly} className="grow" style={{ maxWidth: 420 }}
+        {...common(props, faults.has(pointerOf(at)))} {...suggestions(faults.has(pointerOf(at)))} data={offered ?? []} limit={100} size="xs" value={name} readOnly={readOnly} className="grow" style={{ maxWidth: 420 }}
         placeholder={typeof field.default === 'string' ? field.default : t(offered?.length === 0 ? 'form.noneSuitable' : 'form.pick')}
         onChange={(next) => change(at, next === '' ? undefined : next)}
       />

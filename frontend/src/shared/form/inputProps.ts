@@ -9,6 +9,11 @@ export interface InputProps {
   label?: string
 }
 
+const above = { position: 'top-start' } as const
+
+/** Opens the suggestions above an input, so that they do not cover the error below it. */
+export const suggestions = (faulty: boolean): { comboboxProps?: typeof above } => (faulty ? { comboboxProps: above } : {})
+
 /** The attributes that connect an input with its label, help and errors. */
 export function common({ at, id, label }: InputProps, faulty: boolean): AriaAttributes & { 'id': string; 'error': boolean; 'data-input': string } {
   return {

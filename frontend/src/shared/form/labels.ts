@@ -15,13 +15,16 @@ const choices = new Map<string, string | Record<string, Record<Language, string>
 const typeHelp = new Map<string, Record<string, string>>(Object.entries(helpCatalog))
 const translations = new Map<string, string>(Object.entries(german))
 
+/** The server's titles for which the app has another word. */
+const english = new Map([['Security', 'Credentials']])
+
 /** The entry for the longest end of a path: "outgoing.tls.mode", "tls.mode" or "mode". */
 function lookUp<T>(catalog: ReadonlyMap<string, T>, path: string): T | undefined {
   return path.split('.').map((_, i, parts) => catalog.get(parts.slice(i).join('.'))).find((entry) => entry !== undefined)
 }
 
 /** Translates a text of the server. An entry for the field's path takes precedence, for an ambiguous title. */
-export const translated = (text: string, path = ''): string => (currentLanguage() === 'de' ? translations.get(path) ?? translations.get(text) ?? text : text)
+export const translated = (text: string, path = ''): string => (currentLanguage() === 'de' ? translations.get(path) ?? translations.get(text) ?? text : english.get(text) ?? text)
 
 function labelsOf(path: string, values: readonly string[]): Map<string, string> {
   const entry = lookUp(choices, path)

@@ -22,8 +22,15 @@ it('a known cause or condition moves the text of the server to Details', () => {
   }
 })
 
-it('an older node, an unknown code and an unknown condition show the text', () => {
-  for (const more of [{ condition: 'connection_down' }, { condition: 'connection_down', cause: { code: 'later' } }, { condition: 'later' }]) {
+it('a connection error without a known cause is under Details', () => {
+  for (const more of [{ condition: 'connection_down' }, { condition: 'notifier_failed', cause: { code: 'later' } }]) {
+    expect(explanationOf({ ...finding, ...more })).not.toContain('dial tcp')
+    expect(originalOf({ ...finding, ...more })).toContain('dial tcp')
+  }
+})
+
+it('the error of a service and an unknown condition show the text', () => {
+  for (const more of [{ condition: 'job_failed' }, { condition: 'job_failed', cause: { code: 'later' } }, { condition: 'later' }]) {
     expect(explanationOf({ ...finding, ...more })).toContain('dial tcp')
   }
 })

@@ -41,8 +41,8 @@ export function causeOf({ condition, name, message, detail = '' }: Subject): str
   return [summarized.includes(condition) ? message : '', text].filter(Boolean).join(' · ')
 }
 
-/** The conditions whose detail is shown unless it has a code: a service's own error, an unknown failure, or the affected names and periods. */
-const quoted: readonly string[] = ['error_rate', 'job_failed', 'unresolved', 'connection_down', 'notifier_failed', 'connection_missing', 'readings_lost', 'readings_degraded']
+/** The conditions whose detail is shown unless it has a code: a service's own error, or the affected names and periods. */
+const quoted: readonly string[] = ['error_rate', 'job_failed', 'unresolved', 'connection_missing', 'readings_lost', 'readings_degraded']
 
 /** What happened and what to do, in the user's language. */
 export function explanationOf(subject: Subject): string {

@@ -140,8 +140,9 @@ function Ask({ cluster, wanted: { act, nodes: asked }, all, busy, results, child
   const last = stops && act !== 'restart' && nodes.some((node) => node.rotation === 'online') && noneLeft(all, names)
   const alone = act === 'restart' && nodes.some((node) => node.rotation === 'online' && noneLeft(all, [node.name]))
   const title = t(`node.ask.${act}` as Key, { name: names.length === 1 ? names[0]! : t('node.many', { n: names.length }) })
+  const command = <CopyCommand cluster={cluster} words={() => names.map((name) => wordsOf(act, name))} />
   return (
-    <Confirm cluster={results ? undefined : cluster} title={title} action={results ? t('action.close') : actText(act)} busy={busy} onConfirm={onConfirm} onClose={onClose}>
+    <Confirm cluster={results ? undefined : cluster} title={title} action={results ? t('action.close') : actText(act)} busy={busy} aside={!results && command} onConfirm={onConfirm} onClose={onClose}>
       {names.length > 1 && <p><strong>{names.join(', ')}</strong></p>}
       {results
         ? <ul>{results.map((one) => <li key={one.name}>{one.name}: {one.error ?? t('node.ok')}</li>)}</ul>
@@ -156,7 +157,6 @@ function Ask({ cluster, wanted: { act, nodes: asked }, all, busy, results, child
             {act === 'remove' && nodes.some((node) => node.rotation === 'online' && node.ready) && <div className="box warn">{t('node.drainFirst')}</div>}
             {leader && stops && !last && !alone && <div className="box warn">{t('node.leads', { name: leader.name })}</div>}
             {(last || alone) && <div className="box bad" role="alert">{t('node.last')}</div>}
-            {names.map((name) => <CopyCommand key={name} open cluster={cluster} words={wordsOf(act, name)} />)}
           </>
         )}
       {children}

@@ -32,9 +32,8 @@ export function DecideJoin({ cluster, request: { id, name, code }, verb, onClose
   })
   const conflict = decide.isError && problemOf(decide.error).status === 409
   return (
-    <Confirm cluster={cluster} title={t(`join.ask.${verb}`, { name })} action={t(`join.${verb}`)} busy={decide.isPending} onConfirm={() => decide.mutate()} onClose={onClose}>
+    <Confirm cluster={cluster} title={t(`join.ask.${verb}`, { name })} action={t(`join.${verb}`)} busy={decide.isPending} aside={<CopyCommand cluster={cluster} words={approve ? ['joins', 'approve', name, '--code', code] : ['joins', 'refuse', name]} />} onConfirm={() => decide.mutate()} onClose={onClose}>
       {approve ? <><p>{t('join.same')}</p><div className="join-code">{code}</div></> : <p>{t('join.turned')}</p>}
-      <CopyCommand open cluster={cluster} words={approve ? ['joins', 'approve', name, '--code', code] : ['joins', 'refuse', name]} />
       {decide.isError && <Failed error={decide.error} />}
       {conflict && <p>{t('outcomes.conflict')}</p>}
     </Confirm>

@@ -25,10 +25,9 @@ export function Weight({ cluster, node, onClose }: { cluster: Cluster; node: Nod
     onSettled: () => void queries.invalidateQueries({ queryKey: ['c', cluster.id] }),
   })
   return (
-    <Confirm calm title={t('weight.ask', { name: node.name })} action={t('weight.set')} busy={set.isPending} onConfirm={() => set.mutate()} onClose={onClose}>
+    <Confirm calm title={t('weight.ask', { name: node.name })} action={t('weight.set')} busy={set.isPending} aside={<CopyCommand cluster={cluster} words={['nodes', 'weight', node.name, String(weight)]} />} onConfirm={() => set.mutate()} onClose={onClose}>
       <NumberInput data-autofocus w={160} mb="md" label={t('node.weight')} min={0} max={most} clampBehavior="strict" allowDecimal={false} value={typed} onChange={setTyped} />
       <p>{weight === 0 ? t('weight.zero') : t('weight.help')}</p>
-      <CopyCommand open cluster={cluster} words={['nodes', 'weight', node.name, String(weight)]} />
       {set.isError && <Failed error={set.error} />}
     </Confirm>
   )

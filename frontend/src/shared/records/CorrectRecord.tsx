@@ -15,6 +15,7 @@ import { notify } from '../ui/notice'
 import { most, Rest } from '../ui/Rest'
 import { Failed, Shown } from '../ui/states'
 import { t } from '../../text'
+import { faultyField } from './faulty'
 import { withLabels } from './labels'
 import { ResendDuringPause } from '../integrations/Paused'
 import { corrected, fieldsOf, isAmbiguous, type RecordField, unparsed } from './recordFields'
@@ -55,19 +56,23 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
       onClose()
     },
   })
+  // After a failed resend, the record has the previous cause until it is read again.
+  const current = !send.data || send.data.error?.includes(of.reason) === true
+  const reason = current ? <Explained cause={of.cause} text={withLabels(of.reason)} /> : withLabels(errorText(send.data?.error))
+  const faulty = current ? faultyField(fields, edits, of.cause) : undefined
   const row = getAt(record, [unparsed])
   return (
     <Confirm
       calm size="xl" title={t('integrations.correct.title', { n: of.line })} action={t('resend.go')} busy={send.isPending} ready={record !== undefined && !fields.some((field) => isAmbiguous(field, edits[field.id]))}
       aside={<CopyCommand cluster={cluster} words={['messages', 'correct', of.id]} />} onConfirm={() => send.mutate()} onClose={onClose}
     >
-      {send.data ? <div className="box bad" role="alert"><strong>{t('integrations.correct.failed')}</strong> {errorText(send.data.error)}</div> : <div className="box warn"><Explained cause={of.cause} text={withLabels(of.reason)} /></div>}
+      {send.data ? <div className="box bad" role="alert"><strong>{t('integrations.correct.failed')}</strong> {reason}</div> : <div className="box warn">{reason}</div>}
       {warning && <div className="box warn">{warning}</div>}
       <ResendDuringPause cluster={cluster} of={original.data && [original.data]} />
       <p>{t('integrations.correct.help')}</p>
       {typeof row === 'string' && <p>{t('integrations.correct.unparsed')} <code>{row}</code></p>}
       <Shown of={original}>
-        {({ error }) => (record === undefined ? <div className="box warn" role="alert"><strong>{t('correct.impossible')}</strong> {error}</div> : <Fields fields={fields} edits={edits} onChange={setEdits} />)}
+        {({ error }) => (record === undefined ? <div className="box warn" role="alert"><strong>{t('correct.impossible')}</strong> {error}</div> : <Fields fields={fields} faulty={faulty} edits={edits} onChange={setEdits} />)}
       </Shown>
       <Choices targets={of.delivered ?? []} choices={choices} onChange={setChoices} />
       {send.error && <Failed error={send.error} />}
@@ -86,7 +91,7 @@ function Choices({ targets, choices, onChange }: { targets: readonly string[]; c
   ))
 }
 
-function Fields({ fields, edits, onChange }: { fields: RecordField[]; edits: Edits; onChange: (edits: Edits) => void }) {
+function Fields({ fields, faulty, edits, onChange }: { fields: RecordField[]; faulty: RecordField | undefined; edits: Edits; onChange: (edits: Edits) => void }) {
   const [search, setSearch] = useState('')
   const found = fields.filter(({ label, text }) => `${label} ${text}`.toLowerCase().includes(search.toLowerCase()))
   const input = (field: RecordField) => {
@@ -94,7 +99,7 @@ function Fields({ fields, edits, onChange }: { fields: RecordField[]; edits: Edi
     const edit = (edits[id] ?? text).trim()
     const props = {
       label, description: absent && t('integrations.correct.absent'), value: edits[id] ?? text, spellCheck: false,
-      error: isAmbiguous(field, edits[id]) && t('integrations.correct.ambiguous', { whole: edit.replace('.', ''), fraction: `${edit}0` }),
+      error: isAmbiguous(field, edits[id]) ? t('integrations.correct.ambiguous', { whole: edit.replace('.', ''), fraction: `${edit}0` }) : field === faulty,
       onChange: (event: { currentTarget: { value: string } }) => onChange({ ...edits, [id]: event.currentTarget.value }),
     }
     return /[\r\n]/.test(text) ? <Textarea key={id} {...props} /> : <TextInput key={id} {...props} />

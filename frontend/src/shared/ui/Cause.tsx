@@ -37,6 +37,11 @@ export function ServerText({ text, reword = readable }: { text: string | undefin
   return shown === text ? text : <>{shown}<Original text={text} /></>
 }
 
+/** A translated sentence for an error that has no cause, with the server's text under Details. */
+export function Summarized({ summary, text }: { summary: string; text: string | undefined }): ReactNode {
+  return <>{summary}<Original text={text} /></>
+}
+
 interface Props {
   cause: Cause | undefined
   /** The server's text. */

@@ -6,6 +6,8 @@ test.each([
   ['invalid (security/erp): no password', 'invalid (Credential erp): no password'],
   ['the cluster has no such node; list them with signalbox nodes', 'the cluster has no such node; list them on the page “Nodes”'],
   ['it does not exist; signalbox list channel shows all channels', 'it does not exist; see the page “Channels”'],
+  ['2 runs are paused; use "signalbox workflow resume"', '2 runs are paused; use the page “Workflows”'],
+  ['outgoing/erp/retries: must be at most 10', 'Connection erp › retries: must be at most 10'],
   ['2 failed; resend them (signalbox messages --channel a.b), or wait', '2 failed; resend them (see the page “Messages”), or wait'],
   ['it is not delivered until you run signalbox topics move a CHANNEL. Decide now', 'it is not delivered until you use the page “Queues”. Decide now'],
 ])('%s is shown as %s', (text, shown) => {

@@ -1,6 +1,7 @@
 // Adapts the server's sentences, which the CLI also prints, to the app. It changes only what is displayed.
 import { optionalText } from '../../text'
 import { labelOfID } from './kinds'
+import { phraseText } from './phrases'
 
 /** The page that does the work of a command. A command that is absent needs a shell, so its advice remains. */
 const pages = new Map(Object.entries({
@@ -20,6 +21,9 @@ function pageOf(verb: string, rest: string): string | undefined {
 
 const introductions: Readonly<Record<string, string>> = { run: 'use', running: 'using', with: 'on', in: 'on' }
 
+/** Removes the quotes around a command that a page replaces. */
+const withoutQuotes = (text: string): string => text.replace(/"(signalbox (\w+)([^"]*))"/g, (whole: string, line: string, verb: string, rest: string) => (pageOf(verb, rest) ? line : whole))
+
 const withPages = (text: string): string =>
   text.replace(command, (whole: string, word: string | undefined, verb: string, rest: string) => {
     const page = pageOf(verb, rest)
@@ -30,10 +34,15 @@ const withPages = (text: string): string =>
 const id = /"(?:\\.|[^"\\])*"|\bsignalbox [^;)\n]*|(?<=^|[\s(])([a-z]+\/[\w.-]*\w)(?=\.?(?:$|[\s,;:)]))/g
 const fileName = /\.(?:ya?ml|json|[mc]?[jt]s|py|csv|xml|txt)$/i
 
-const withKinds = (text: string): string => text.replace(id, (whole: string, found: string | undefined) => (found && !fileName.test(found) ? labelOfID(found) : whole))
+/** A field of a definition, as kind/name/field before a colon. */
+const fieldID = /(?<=^|[:;] )([a-z]+\/[\w.-]+)\/([\w.-]+)(?=: )/g
 
-/** Replaces kind/name with the definition's label, and a command with the page that does its work. */
-export const readable = (text: string): string => withKinds(withPages(text))
+const withFields = (text: string): string => text.replace(fieldID, (whole: string, owner: string, field: string) => (labelOfID(owner) === owner || fileName.test(field) ? whole : `${labelOfID(owner)} › ${field}`))
+
+const withKinds = (text: string): string => withFields(text).replace(id, (whole: string, found: string | undefined) => (found && !fileName.test(found) ? labelOfID(found) : whole))
+
+/** Translates a common sentence. In any other, replaces kind/name with the definition's label, and a command with the page that does its work. */
+export const readable = (text: string): string => phraseText(text) ?? withKinds(withPages(withoutQuotes(text)))
 
 /** Names a field of a request whose form is unknown: "/spec/max_in_flight" becomes "Max in flight". */
 export function pointerLabel(pointer: string): string {

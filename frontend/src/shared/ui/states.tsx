@@ -43,19 +43,23 @@ interface FailedProps {
   retry?: () => void
   /** Adapts the server's sentences to the screen. */
   reword?: (text: string) => string
+  /** Pointers of the fields that show their own validation errors. */
+  placed?: readonly string[]
 }
 
 /** What failed, why, what to try, and the id under which the log has it. */
-export function Failed({ error, retry, reword = readable }: FailedProps) {
+export function Failed({ error, retry, reword = readable, placed = [] }: FailedProps) {
   const problem = problemOf(error)
+  const faults = problem.errors?.filter(({ pointer }) => !placed.includes(pointer)) ?? []
+  if (problem.errors?.length && faults.length === 0) return null
   const cause = problem.diagnosis ?? (problem.code === 'destination_failed' ? { code: problem.code } : undefined)
   return (
     <div className="box bad" role="alert">
       <strong>{titleOf(problem)}</strong>
       <div className="remedy">{cause ? <Explained cause={cause} text={problem.detail} /> : <ServerText text={problem.detail} reword={reword} />}</div>
-      {problem.errors && problem.errors.length > 0 && (
+      {faults.length > 0 && (
         <ul>
-          {problem.errors.map((fault) => (
+          {faults.map((fault) => (
             <li key={fault.pointer + fault.message}>
               {pointerLabel(fault.pointer) && <strong>{pointerLabel(fault.pointer)}: </strong>}{reword(fault.message)}
             </li>

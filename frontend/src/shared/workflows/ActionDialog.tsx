@@ -1,5 +1,5 @@
 // An action on one or many runs: its form, then its progress and outcomes.
-import { Radio, Stack } from '@mantine/core'
+import { Button, Radio, Stack } from '@mantine/core'
 import { useMemo, useState } from 'react'
 import { problemOf } from '../../api/http'
 import type { Cluster, WorkflowRun } from '../../api/types'
@@ -17,6 +17,7 @@ import './actions.css'
 import { type Batch, useBatch } from './batch'
 import { stepLabel } from './labels'
 import { useAllRuns } from './queries'
+import { decisionOf } from './responses'
 import { Results } from './Results'
 
 /** What a button opens the dialog with. `runs` are as the operator saw them, and are not refreshed. */
@@ -26,17 +27,20 @@ export interface Intent {
 }
 
 export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { cluster: Cluster; onClose: () => void }) {
-  const { verb } = preset
+  const { verb, signal = '', isResponse = false } = preset
+  const decision = isResponse ? decisionOf(signal, runs[0]?.awaits) : undefined
+  const title = isResponse ? decision ?? t('workflows.decision.title', { name: signal }) : t(`workflows.action.${verb}`)
   const [draft, setDraft] = useState<Draft>(() => ({ ...preset, signalID: newKey() }))
   const eligible = useMemo(() => runs.filter((run) => run.actions.includes(verb)), [runs, verb])
   const groups = useMemo(() => (isDecision(verb) ? groupsOf(verb, eligible) : []), [eligible, verb])
   const [group, setGroup] = useState(groups.length === 1 ? groups[0] : undefined)
   const batch = useBatch(cluster, verb, ({ request, outcomes: [first] }) => {
     if (request.dry_run || runs.length > 1 || !first?.changed || first.detail || first.warning) return
-    notify(t(`workflows.done.${verb}`, { n: 1 }))
+    notify(isResponse ? t('workflows.decision.sent') : t(`workflows.done.${verb}`, { n: 1 }))
     onClose()
   })
   const brief = batch.running && runs.length === 1 && !isChecked(verb) // the button's spinner is enough
+  if (isResponse && batch.progress?.outcomes[0]?.code === 'conflict') return <Stale title={title} onClose={onClose} />
   if (batch.progress && !brief && showsResults(batch)) return <Results cluster={cluster} verb={verb} batch={batch} progress={batch.progress} onClose={onClose} />
   const targets = isDecision(verb) ? group?.runs ?? [] : eligible
   const complete = requestOf(draft, targets, group?.step)
@@ -44,7 +48,7 @@ export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { clus
   const risky = verb === 'cancel' || verb === 'close' || (verb === 'retry' && mayHaveHappened(group?.step))
   return (
     <Confirm
-      {...(isDestructive(verb) && { cluster })} title={t(`workflows.action.${verb}`)} action={t(`workflows.submit.${verb}`, { n: targets.length })} dismiss={t(verb === 'close' ? 'action.cancel' : 'action.close')}
+      {...(isDestructive(verb) && { cluster })} title={title} action={decision ?? t(`workflows.submit.${verb}`, { n: targets.length })} dismiss={t(verb === 'close' ? 'action.cancel' : 'action.close')}
       calm={!risky} ready={request !== undefined} busy={batch.running} onConfirm={() => request && batch.send({ request, outcomes: [] })} onClose={onClose}
       aside={request && <CopyCommand cluster={cluster} words={() => commandsOf(verb, request)} />}
     >
@@ -57,6 +61,15 @@ export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { clus
         {batch.error && <Failed error={batch.error} />}
       </Stack>
     </Confirm>
+  )
+}
+
+function Stale({ title, onClose }: { title: string; onClose: () => void }) {
+  return (
+    <Dialog title={title} size="lg" onClose={onClose}>
+      <div className="box warn" role="alert">{t('workflows.decision.stale')}</div>
+      <div className="row end"><Button variant="default" onClick={onClose}>{t('action.close')}</Button></div>
+    </Dialog>
   )
 }
 

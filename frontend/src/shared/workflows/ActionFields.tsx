@@ -39,7 +39,6 @@ function ApprovalResponse({ draft, runs, set }: Props) {
   return (
     <>
       {runs[0]?.ask && <p className="run-ask">{runs[0].ask}</p>}
-      <div className="box"><strong>{t('workflows.signal.response', { name: draft.signal ?? '' })}</strong></div>
       <details>
         <summary>{t('workflows.signal.addData')}</summary>
         <Json draft={draft} set={set} label={t('workflows.signal.data')} description={`${t('workflows.signal.example')} {"note": "OK"}`} />

@@ -3,6 +3,7 @@ import { Button, Progress as Bar } from '@mantine/core'
 import type { Cluster, WorkflowOutcome } from '../../api/types'
 import { runAt } from '../router/behind'
 import { Dialog } from '../ui/Dialog'
+import { readable } from '../ui/readable'
 import { most, Rest } from '../ui/Rest'
 import { Failed } from '../ui/states'
 import { t } from '../../text'
@@ -53,7 +54,7 @@ function Outcomes({ cluster, outcomes, planned }: { cluster: Cluster; outcomes: 
               <td><a href={runAt(cluster.id, workflow, id)} title={workflow}>{id}</a></td>
               <td>
                 <span className="badge" data-tone={changed ? 'ok' : code && 'critical'}>{changed ? yes : no}</span> {detail}
-                {warning?.split('\n').map((line) => <div key={line} className="warn-text">{line}</div>)}
+                {warning?.split('\n').map((line) => <div key={line} className="warn-text">{readable(line)}</div>)}
               </td>
             </tr>
           ))}

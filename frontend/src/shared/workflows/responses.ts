@@ -1,4 +1,6 @@
-// The look of an approval's buttons, so that its responses cannot be mistaken for each other.
+// The labels and look of an approval's buttons, so that its responses cannot be mistaken for each other.
+import { t } from '../../text'
+
 interface Look {
   variant: 'filled' | 'outline' | 'default'
   color?: 'red'
@@ -12,4 +14,16 @@ const isRefusal = (signal: string): boolean => refusals.has(signal.toLowerCase()
 export function lookOf(signal: string, all: readonly string[]): Look {
   if (isRefusal(signal)) return { variant: 'outline', color: 'red' }
   return { variant: signal === all.find((one) => !isRefusal(one)) ? 'filled' : 'default' }
+}
+
+const decisions = [
+  ['workflows.decision.approve', ['approve', 'approved', 'freigeben', 'freigegeben', 'genehmigen', 'genehmigt']],
+  ['workflows.decision.reject', ['abgelehnt', 'ablehnen', 'decline', 'declined', 'denied', 'deny', 'reject', 'rejected']],
+] as const
+
+/** Approve or Reject for a common signal name. Returns undefined for other names, and if two of `all` would have the same label. */
+export function decisionOf(signal: string, all: readonly string[] = []): string | undefined {
+  const keyOf = (name: string) => decisions.find(([, names]) => names.some((one) => one === name.toLowerCase()))?.[0]
+  const key = keyOf(signal)
+  return key && !all.some((other) => other !== signal && keyOf(other) === key) ? t(key) : undefined
 }

@@ -44,7 +44,7 @@ export const access = {
   'can.ping': 'Verbindungen anpingen',
   'can.resend': 'Nachrichten erneut senden oder verwerfen, gemeinsamen Zustand ändern',
   'can.rollback': 'Die Konfiguration zurücknehmen',
-  'can.rotation': 'Knoten leeren und neu starten',
+  'can.rotation': 'Knoten außer Dienst nehmen und neu starten',
   'can.state': 'Gemeinsamen Zustand ansehen',
   'can.workflows': 'Workflow-Läufe freigeben, wiederholen, klären und stornieren',
   'place.access': 'Ihr Zugang',

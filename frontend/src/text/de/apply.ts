@@ -3,7 +3,7 @@ import type { Text } from '../text'
 
 export const apply = {
   'apply.against': 'gegenüber Revision {revision}',
-  'apply.clear': 'Alle wegnehmen',
+  'apply.clear': 'Alle entfernen',
   'apply.confirm': { one: '{n} Änderung anwenden', other: '{n} Änderungen anwenden' },
   'apply.confirm.help': 'Alles zusammen wird eine Revision, oder nichts. Eine Rückkehr nimmt es zurück.',
   'apply.count': { one: '{n} Definition', other: '{n} Definitionen' },
@@ -28,7 +28,7 @@ export const apply = {
   'apply.problem': '{name} ist gespeichert, kann aber nicht aktiviert werden: {why}',
   'apply.prune': 'Löschen, was in den Dateien fehlt',
   'apply.prune.help': 'Von jeder Art, die in den Dateien vorkommt, wird jede Definition gelöscht, die in keiner Datei steht.',
-  'apply.remove': '{name} wegnehmen',
+  'apply.remove': '{name} entfernen',
   'apply.running': 'Sie ist aktiv.',
   'apply.same': 'Die Konfiguration ist bei Revision {revision} schon so.',
   'apply.unfit': '{path}: keine Definitionen',

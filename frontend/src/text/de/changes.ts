@@ -17,6 +17,7 @@ export const changes = {
   'changes.update': { one: '{n} geändert', other: '{n} geändert' },
   'diff.after': 'Nachher',
   'diff.before': 'Vorher',
+  'diff.default': '{value} (Standard)',
   'diff.none': 'Kein Unterschied.',
   'diff.place': 'Feld',
   'diff.unset': 'nicht gesetzt',

@@ -129,7 +129,7 @@ export const common = {
   'role.admin': 'Alles, auch Konten und Schlüssel.',
   'role.developer': 'Ändert Definitionen und rollt Dienste aus.',
   'role.needs': 'Dafür ist die Rolle {role} nötig.',
-  'role.operator': 'Darf lesen, Workflow-Läufe freigeben, ungeklärte Ausgänge klären, Nachrichten erneut senden, Jobs starten und pausieren, Dienste aufrufen und Knoten leeren.',
+  'role.operator': 'Darf lesen, Workflow-Läufe freigeben, ungeklärte Ausgänge klären, Nachrichten erneut senden, Jobs starten und pausieren, Dienste aufrufen und Knoten außer Dienst nehmen.',
   'role.support': 'Nur Lesezugriff, auch auf Nachrichten, Spuren und Logs.',
   'role.viewer': 'Nur Lesezugriff.',
   'state.behind': 'Im Rückstand',

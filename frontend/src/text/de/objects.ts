@@ -6,7 +6,7 @@ export const objects = {
   'objects.attention': 'Handlungsbedarf',
   'objects.column.health': 'Zustand',
   'objects.column.last': 'Letzte Nachricht',
-  'objects.column.security': 'Sicherheit',
+  'objects.column.security': 'Zugangsdaten',
   'objects.column.service': 'Dienst',
   'objects.column.source': 'Quelle',
   'objects.column.target': 'Ziel',

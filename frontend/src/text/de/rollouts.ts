@@ -205,6 +205,7 @@ export const rollouts = {
   'rollout.title': 'Übertragungen',
   'rollout.uncertain': 'Es ist unbekannt, ob die Änderung angewendet wurde; beim Fortsetzen wird das zuerst geprüft. {why}',
   'rollout.unhealthy': 'Die Zustandsprüfung ist fehlgeschlagen: {why}',
+  'rollout.unreachable': 'Der Cluster ist nicht erreichbar.',
   'rollout.unverified': 'Die Änderung ist auf {names} nicht verifiziert. Die Details unten nennen den Grund.',
   'rollout.unverified.failed': 'Auf {names} ist eine Verifizierung fehlgeschlagen. Wenn Sie akzeptieren, erhalten die übrigen Cluster möglicherweise die fehlerhafte Änderung.',
   'rollout.upgrade.help': 'Jeder Cluster stellt ein Mitglied nach dem anderen um und kehrt bei einem Fehler zur vorherigen Programmdatei zurück. Ein abgeschlossenes Upgrade ist endgültig; erstellen Sie daher vorher Sicherungen.',

@@ -2,9 +2,9 @@ import type { tryout as en } from '../en/tryout'
 import type { Text } from '../text'
 
 export const tryout = {
-  'checklist.about': 'Die Demo ist ein kleiner Shop. Sie nimmt Bestellungen über HTTP an, bucht den Versand bei einer simulierten Spedition, lädt Bestandslisten in eine Tabelle und lässt Einkäufe genehmigen.',
+  'checklist.about': 'Die Demo ist ein kleiner Shop. Sie nimmt Bestellungen über HTTP an, bucht den Versand bei einer simulierten Spedition, lädt Bestandslisten in eine Tabelle und lässt Einkäufe freigeben.',
   'checklist.approve': 'Über einen Einkauf entscheiden',
-  'checklist.approve.help': 'Ein Etikettendrucker wartet auf Ihre Genehmigung.',
+  'checklist.approve.help': 'Ein Etikettendrucker wartet auf Ihre Freigabe.',
   'checklist.build': 'Eigene Integration erstellen',
   'checklist.build.help': 'Beginnen Sie mit einer eigenen Datei. Sie brauchen keinen Code.',
   'checklist.done': 'Erledigt',

@@ -16,6 +16,7 @@ export const changes = {
   'changes.update': { one: '{n} changed', other: '{n} changed' },
   'diff.after': 'After',
   'diff.before': 'Before',
+  'diff.default': '{value} (default)',
   'diff.none': 'No differences.',
   'diff.place': 'Field',
   'diff.unset': 'not set',

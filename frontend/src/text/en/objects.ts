@@ -5,7 +5,7 @@ export const objects = {
   'objects.attention': 'Needs attention',
   'objects.column.health': 'Health',
   'objects.column.last': 'Last message',
-  'objects.column.security': 'Security',
+  'objects.column.security': 'Credentials',
   'objects.column.service': 'Service',
   'objects.column.source': 'Source',
   'objects.column.target': 'Target',

@@ -204,6 +204,7 @@ export const rollouts = {
   'rollout.title': 'Promotions',
   'rollout.uncertain': 'It is unknown whether the change was applied; continuing checks that first. {why}',
   'rollout.unhealthy': 'The health check failed: {why}',
+  'rollout.unreachable': 'The cluster cannot be reached.',
   'rollout.unverified': 'The change is not verified on {names}. The details below say why.',
   'rollout.unverified.failed': 'A verification has failed on {names}. If you accept, the remaining clusters may receive the change that failed.',
   'rollout.upgrade.help': 'Each cluster switches one member at a time, and returns to its previous binary if one fails. A completed upgrade cannot be undone, so create backups first.',

@@ -6,6 +6,7 @@ import { useState } from 'react'
 import * as api from '../../../api/operations'
 import { useNodes } from '../../../api/queries'
 import type { BrowseItem, Cluster } from '../../../api/types'
+import { Summarized } from '../../../shared/ui/Cause'
 import { CopyCommand } from '../../../shared/ui/CopyCommand'
 import { Dialog } from '../../../shared/ui/Dialog'
 import { Failed } from '../../../shared/ui/states'
@@ -71,7 +72,7 @@ function Level({ server, parent }: { server: Server; parent?: BrowseItem }) {
       {level.isFetching ? <li className="quiet"><span role="status">{t('state.loading')}</span></li> : (
         <li>
           {level.isError && <Failed error={level.error} retry={retry} />}
-          {error && <div className="box bad" role="alert"><p>{error}</p><Button variant="default" onClick={retry}>{t('action.retry')}</Button></div>}
+          {error && <div className="box bad" role="alert"><div className="remedy"><Summarized summary={t('summary.device')} text={error} /></div><Button variant="default" onClick={retry}>{t('action.retry')}</Button></div>}
           {level.isSuccess && !error && items.length === 0 && <span className="quiet">{t('devices.browse.empty')}</span>}
           {level.hasNextPage && <Button variant="subtle" onClick={() => void level.fetchNextPage()}>{t('devices.browse.more')}</Button>}
           {unselected.length > 1 && <Button variant="subtle" onClick={() => selection?.add(unselected, parent?.name ?? '')}>{t('devices.browse.all', { n: unselected.length })}</Button>}

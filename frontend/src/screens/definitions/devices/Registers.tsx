@@ -7,6 +7,7 @@ import * as api from '../../../api/operations'
 import { getAt } from '../../../api/pointer'
 import type { Cluster, RegisterQuery, RegisterValue } from '../../../api/types'
 import { useForm } from '../../../shared/form/context'
+import { Summarized } from '../../../shared/ui/Cause'
 import { CopyCommand } from '../../../shared/ui/CopyCommand'
 import { pickFiles } from '../../../shared/ui/file'
 import { Failed } from '../../../shared/ui/states'
@@ -97,7 +98,7 @@ const hex = (words: readonly number[]) => words.slice(0, 8).map((word) => word.t
 
 function Details({ point, live, onChange }: RowProps & { live: RegisterValue | undefined }) {
   const parts = partsOf(point.source)
-  if (!parts) return <span className="bad-text">{live?.error}</span>
+  if (!parts) return live?.error && <div className="bad-text"><Summarized summary={t('summary.register')} text={live.error} /></div>
   const set = (change: Partial<RegisterParts>) => onChange(registerOf({ ...parts, ...change }))
   const others = Object.entries(live?.orders ?? {}).filter(([, value]) => value !== live?.value)
   const numbered = /^[34](?!0000)\d{4}$/.test(parts.address) && { table: parts.address.startsWith('4') ? 'holding' : 'input', address: String(Number(parts.address.slice(1)) - 1) }
@@ -106,7 +107,7 @@ function Details({ point, live, onChange }: RowProps & { live: RegisterValue | u
       {parts.count && <span className="row points-length">{t('devices.column.length')}<Cell label={cellLabel('length', point)} value={parts.count} check={between(1, 2000)} onChange={(text) => set({ count: String(Number(text)) })} /></span>}
       {live?.words && !hasBits(parts.table) && <span className="quiet">{t('devices.raw')} <code>{hex(live.words)}</code> = {valueText(live.raw)}</span>}
       {others.map(([order, value]) => <button key={order} type="button" className="chip" title={t('devices.order.use')} onClick={() => set({ order })}>{order}: {valueText(value)}</button>)}
-      {live?.error && <span className="bad-text">{live.error}</span>}
+      {live?.error && <div className="bad-text"><Summarized summary={t('summary.register')} text={live.error} /></div>}
       {live?.error && numbered && <button type="button" className="link" onClick={() => set(numbered)}>{t('devices.modicon', { ...numbered, number: parts.address })}</button>}
     </>
   )

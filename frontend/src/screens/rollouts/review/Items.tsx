@@ -5,7 +5,9 @@ import { show } from '../../../shared/changes/Diff'
 import { keyOf } from '../../../shared/changes/groups'
 import { listed } from '../../../shared/changes/RollBack'
 import { ShortValue } from '../../../shared/changes/ShortValue'
+import type { Field } from '../../../shared/form/model'
 import { pathTitle, useFields } from '../../../shared/form/titles'
+import { fieldAt } from '../../../shared/form/valueText'
 import { definitionLabel, labelOfID } from '../../../shared/ui/kinds'
 import { Ago } from '../../../shared/ui/time'
 import { type Key, t } from '../../../text'
@@ -66,7 +68,7 @@ function Item({ row, scope }: RowProps): ReactNode {
   return (
     <div className="review-item" data-item={item.id} data-selected={selected}>
       <div className={item.field ? '' : 'review-wide'}>{section === 'conflicts' ? label : <Checkbox label={label} aria-label={item.id} checked={selected} disabled={item.cause === 'no_code'} onChange={toggle} />}</div>
-      {item.field && <Values row={row} />}
+      {item.field && <Values row={row} field={fieldAt(fields, item.field.split('.'))} />}
       <Explanation row={row} scope={scope} />
       {deselectedFor && <div className="review-wide small">{t('review.deselectedElsewhere', { names: deselectedFor })}</div>}
       {item.op === 'rename' && isOlder(entry.plan) && <div className="review-wide small">{t('review.unsupportedRename')}</div>}
@@ -80,15 +82,15 @@ function Item({ row, scope }: RowProps): ReactNode {
   )
 }
 
-function Values({ row: { item, all } }: { row: Row }): ReactNode {
+function Values({ row: { item, all }, field }: { row: Row; field: Field | undefined }): ReactNode {
   const current = groupBy(all, (one) => show(one.item.target))
   const entered = all.every(({ entry }) => item.id in entry.answers.values)
   return (
     <div className="review-values">
       {item.op !== 'create' && current.map((same) => (
-        <span key={same[0].entry.id}>{current.length > 1 && `${listed(same.map((one) => one.entry.name))}: `}<ShortValue side="target" value={same[0].item.target} /></span>
+        <span key={same[0].entry.id}>{current.length > 1 && `${listed(same.map((one) => one.entry.name))}: `}<ShortValue field={field} side="target" value={same[0].item.target} /></span>
       ))}
-      <span>{item.op !== 'create' && '→ '}{entered ? t('review.entered') : <ShortValue side="source" value={item.source} />}</span>
+      <span>{item.op !== 'create' && '→ '}{entered ? t('review.entered') : <ShortValue field={field} side="source" value={item.source} />}</span>
     </div>
   )
 }

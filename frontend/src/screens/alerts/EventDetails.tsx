@@ -1,0 +1,13 @@
+import type { ReactNode } from 'react'
+import type { AlertEvent } from '../../api/types'
+import { conditionLabel } from '../../shared/health/describe'
+import { Summarized } from '../../shared/ui/Cause'
+import { t } from '../../text'
+
+/** The reason for a mute is the user's text. Any other message is the server's, and goes under Details. */
+export function EventDetails({ event: { type, by, notifier, condition, message } }: { event: AlertEvent }): ReactNode {
+  const line = (text: string | undefined): string => [by, notifier, text].filter(Boolean).join(' · ')
+  if (type === 'muted' || type === 'unmuted') return line(message)
+  const summary = line(type === 'notify_failed' ? t('alerts.events.undelivered') : condition && conditionLabel(condition))
+  return <Summarized summary={summary} text={message} />
+}

@@ -1,0 +1,30 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { phraseText } from './phrases'
+
+// Each row has a Go file, its format string, the arguments and the translation.
+test.each([
+  ['node/admin/problem.go', '%sthe input has %s', ['create account: ', '1 validation error'], 'Check your input.'],
+  ['odb/name.go', 'the name %q has the invalid character %q at %d; a name starts with a letter or a digit and may contain letters, digits, spaces and any of ._-:()@+', ['"<a"', "'<'", '0'], '“<” is not allowed here.'],
+  ['odb/notifier.go', 'must be %s, got %.100q', ['a mail address such as ops@example.com', '"a; b"'], '"a; b" is not a mail address.'],
+  ['odb/timetable/rule.go', '%q is not an IANA time zone; use a name such as %s', ['"Berlin"', 'Europe/Berlin'], '"Berlin" is not a known time zone. Use a name such as Europe/Berlin.'],
+  ['odb/csvrules.go', 'must be an IANA time zone such as Europe/Berlin or UTC, got %.60q', ['"x"'], '"x" is not a known time zone.'],
+  ['node/api/promote/keypairs.go', '%s: the certificate does not match the private key in the field %s; set both together', ['certificate/shop/certificate', 'key'], 'The private key does not belong'],
+])('a sentence of %s is translated', (file, format, args, shown) => {
+  expect(readFileSync(`../${file}`, 'utf8')).toContain(`"${format}"`)
+  expect(phraseText(args.reduce((text, arg) => text.replace(/%[.\d]*[sqd]/, arg), format))).toContain(shown)
+})
+
+test.each([
+  ['odb/sqldb/accounts.go', 'create account vera: ', 'the name is already in use', ''],
+  ['node/internal/runtime/workflow/rerun.go', '', 'these steps have no undo, and happen a second time: ', 'ship'],
+  ['node/internal/runtime/workflow/rerun.go', '', 'these children start again, and repeat whatever was not undone: ', 'ship'],
+  ['node/internal/runtime/workflow/rerun.go', '', 'earlier signals do not count, and must be sent again with new IDs: ', 'ship'],
+])('%s: %s%s is translated', (file, before, text, names) => {
+  expect(readFileSync(`../${file}`, 'utf8')).toContain(`"${text}"`)
+  expect(phraseText(before + text + names)).toMatch(new RegExp(`^[A-Z].*${names}$`))
+})
+
+test('a sentence with a further fact is not translated', () => {
+  expect(phraseText('is required with a password')).toBeUndefined()
+})

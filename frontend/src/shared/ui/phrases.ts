@@ -1,0 +1,23 @@
+// Translates common validation errors and warnings, for which the server has no code. It changes only what is displayed.
+import { type Key, t } from '../../text'
+
+/** Each pattern matches a whole sentence, so that no fact is dropped. Its groups are the text's arguments. */
+const phrases: readonly (readonly [RegExp, Key])[] = [
+  [/^is required$/, 'check.required'],
+  [/^(?:.*: )?the input has \d+ validation errors?$/, 'phrase.invalid'],
+  [/^(?:create|rename) .*: the name is already in use$/, 'phrase.nameInUse'],
+  [/^the name ".*" has the invalid character '(?<character>.+)' at \d+; a name starts with .* any of (?<others>\S+)$/, 'phrase.character'],
+  [/^must be a mail address such as .*?, got (?<value>".*")$/, 'phrase.mail'],
+  [/^(?<value>".*") is not an IANA time zone; use a name such as (?<example>[\w/+-]+)$/, 'phrase.zone'],
+  [/^must be an IANA time zone such as (?<example>\S+) or UTC, got (?<value>".*")$/, 'phrase.zone'],
+  [/^(?:certificate\/.*: )?the certificate does not match the private key in the field \S+; set both together$/, 'phrase.keyPair'],
+  [/^these steps have no undo, and happen a second time: (?<names>.+)$/, 'phrase.rerun.steps'],
+  [/^these children start again, and repeat whatever was not undone: (?<names>.+)$/, 'phrase.rerun.children'],
+  [/^earlier signals do not count, and must be sent again with new IDs: (?<names>.+)$/, 'phrase.rerun.signals'],
+]
+
+/** Returns undefined for any other sentence. */
+export function phraseText(text: string): string | undefined {
+  const [pattern, key] = phrases.find(([one]) => one.test(text)) ?? []
+  return pattern && key && t(key, pattern.exec(text)?.groups)
+}
