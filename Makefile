@@ -81,11 +81,11 @@ desktop: go ## Build and run the desktop app from source (pass flags in ARGS="�
 ui: ## Build the UI into frontend/dist, for binaries built with -tags ui
 	@build/ui.sh build
 
-e2e: go ## Run the UI tests in Chromium against a real cluster, in light and dark themes (several minutes)
-	@build/ui.sh e2e
+e2e: go ## Run the UI tests in Chromium against a real cluster, in light and dark themes (several minutes); DIR=… also captures every screen
+	@build/ui.sh e2e $(if $(DIR),$(DIR)/)
 
-screenshots: go ## Capture every screen in both themes and two sizes, into build/dev/screenshots (or DIR=…)
-	@build/ui.sh e2e $(or $(DIR),build/dev/screenshots/)
+screenshots: go ## Retake the pictures of the manual in docs/images (NAMES="…" selects some)
+	@build/ui.sh pictures $(NAMES)
 
 lint: go $(GOLANGCI) ## Check formatting, lint rules for Go, TypeScript and Python, types, go.mod and licences (PLATFORMS=all as in CI)
 	@echo "==> go mod tidy -diff"

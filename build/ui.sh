@@ -9,7 +9,7 @@
 #       drives it in Chromium against a real cluster; pictures go into FOLDER, which has a
 #       slash in it; areas are the files of frontend/e2e (all without one). The short form
 #       audits each screen once, in one theme, and uses fewer definitions
-#   build/ui.sh pictures    retakes the screenshots in docs/images (12 minutes)
+#   build/ui.sh pictures [NAME…]              retakes the pictures in docs/images (all without a name)
 #
 # The versions are those of frontend/package-lock.json, no others.
 set -eu
@@ -41,6 +41,13 @@ bundle() {
 	node size.mjs
 }
 
+build_programs() {
+	mkdir -p ../build/dev
+	echo "==> go build the node and the console"
+	(cd .. && go build -tags testkind,ui -o build/dev/e2e-node ./node/cmd/signalbox &&
+		go build -o build/dev/e2e-console ./app/console)
+}
+
 case ${1:-build} in
 deps) ;;
 build)
@@ -68,10 +75,7 @@ e2e)
 	. ../build/env.sh
 	../build/setup.sh chromium
 	fresh || bundle
-	mkdir -p ../build/dev
-	echo "==> go build the node and the console"
-	(cd .. && go build -tags testkind,ui -o build/dev/e2e-node ./node/cmd/signalbox &&
-		go build -o build/dev/e2e-console ./app/console)
+	build_programs
 	shift
 	flags=
 	while [ "${1:-}" = --short ] || [ "${1:-}" = --json ]; do flags="$flags $1" && shift; done
@@ -87,13 +91,12 @@ e2e)
 	;;
 pictures)
 	. ../build/env.sh
-	../build/setup.sh chromium
-	bundle
-	mkdir -p ../build/dev
-	echo "==> node e2e/pictures.mjs (into docs/images)"
-	(cd .. && go build -o build/dev/pictures-node ./node/cmd/signalbox && go build -o build/dev/e2e-console ./app/console)
-	node e2e/builderpicture.mjs ../build/dev/pictures-node ../build/dev/e2e-console ../docs/images
-	node e2e/pictures.mjs ../build/dev/pictures-node ../build/dev/e2e-console ../docs/images
+	../build/setup.sh chromium iproute2 pngquant
+	fresh || bundle
+	build_programs
+	shift
+	echo "==> node e2e/pictures.mjs $* (into docs/images)"
+	../build/ownnet/ownnet.sh node e2e/pictures.mjs ../build/dev/e2e-node ../build/dev/e2e-console ../docs/images "$@"
 	;;
 *)
 	echo "build/ui.sh: unknown command $1; expected deps, build, fresh, test, templates, lint, e2e or pictures" >&2
