@@ -16,7 +16,7 @@ import { recipes } from './pictures/recipes.mjs'
 import { repairs, reverts } from './pictures/repairs.mjs'
 import { screens } from './pictures/screens.mjs'
 
-/** Home and the to-do list precede the pictures that add promotions and broken clusters. */
+/** The lists of clusters and to-do items precede the pictures that add promotions and broken clusters. */
 const pictures = { ...recipes, ...repairs, ...screens, ...reverts, ...hosts }
 
 const [node, consoleProgram, folder, ...chosen] = process.argv.slice(2)
@@ -53,8 +53,8 @@ async function take(studio, name) {
     return false
   } finally {
     for (const undo of studio.afterPicture.splice(0)) await undo().catch((error) => say(`     cleanup after ${name}: ${error.message}\n`))
-    await page.keyboard.press('Escape')
-    await studio.home()
+    await page.goto('about:blank')
+    await page.goto(studio.start)
   }
 }
 
@@ -62,9 +62,10 @@ mkdirSync(folder, { recursive: true })
 const kit = await makeKit({ node, console: consoleProgram, ui: join(import.meta.dirname, '../dist'), short: true, nodes: 1 })
 const stops = []
 try {
-  kit.context.setDefaultTimeout(30_000)
+  kit.context.setDefaultTimeout(12_000)
+  await kit.context.addInitScript(() => location.host && localStorage.clear()) // no picture inherits a draft
   await kit.page.goto(kit.desktop.link)
-  const studio = { ...kit, stops, afterPicture: [], dialog: kit.page.getByRole('dialog'), clusters: makeClusters(kit, stops) }
+  const studio = { ...kit, stops, start: new URL('/#/', kit.desktop.link).href, afterPicture: [], dialog: kit.page.getByRole('dialog'), clusters: makeClusters(kit, stops) }
   if (names.includes('overview')) await studio.clusters.orders() // its charts fill while other pictures are taken
   const failed = []
   for (const name of names) if (!await take(studio, name)) failed.push(name)

@@ -1,13 +1,12 @@
 // Follows each recipe of docs/guides/recipes.md, so a picture fails if its steps no longer complete an integration.
 import { builderDriver } from '../builderdriver.mjs'
 
-/** Opens the builder on a card of the gallery. The draft is discarded after the picture. */
+/** Opens the builder on a card of the gallery. */
 export async function openBuilder(studio, card, name) {
   const { page, button, dialog } = studio
   const cluster = await studio.clusters.test()
   const driver = builderDriver({ ...studio, at: cluster.at })
   await driver.start(card, name)
-  studio.afterPicture.push(() => discardDraft(studio))
   return {
     ...driver, page, button, dialog, cluster,
     paste: async (text) => {
@@ -21,13 +20,6 @@ export async function openBuilder(studio, card, name) {
     },
     complete: () => button('Create integration').click({ trial: true }),
   }
-}
-
-export async function discardDraft({ page, button, dialog }) {
-  await page.keyboard.press('Escape')
-  if (!await button('Discard changes').isVisible()) return button('Cancel').click()
-  await button('Discard changes').click()
-  return dialog.getByRole('button', { name: 'Discard changes' }).click()
 }
 
 /** The rectangle of the pipeline and what follows it, down to the end of `last`. */

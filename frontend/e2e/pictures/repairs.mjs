@@ -1,7 +1,7 @@
 // The examples of the manual's repairs, up to their last confirmation.
 import { reviewPage } from '../sites.mjs'
 import { carrier } from './clusters.mjs'
-import { belowPipeline, discardDraft } from './recipes.mjs'
+import { belowPipeline } from './recipes.mjs'
 
 /** Opens the to-do list of a cluster, and returns the card whose title starts with a text. */
 export async function todoCard({ page }, cluster, title) {
@@ -33,7 +33,6 @@ export const repairs = {
     warehouse.drop('stock', 'tuesday.csv', 'Item,Name,Quantity in stock\nLAMP-20W,LED lamp 20 W,95\n')
     await (await todoCard(studio, warehouse, 'stock: the input has changed')).getByRole('link', { name: 'Adapt the integration' }).click()
     await studio.button('Use “Quantity in stock” instead').waitFor()
-    studio.afterPicture.push(() => discardDraft(studio))
     return belowPipeline(studio.page, '.builder-shape')
   },
   async resend(studio) {

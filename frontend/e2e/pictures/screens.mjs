@@ -25,11 +25,13 @@ async function open({ clusters }, path) {
   return orders
 }
 
-/** Takes the demo's partner down until the picture is taken. */
+/** Opens a screen while the demo's partner is down. An outage lasts a minute, so consecutive pictures share it. */
 async function outage(studio, path) {
-  const { api } = await open(studio, path)
-  await api('jobs/demo.traffic/run', { payload: { seconds: 3600 } })
-  studio.afterPicture.push(() => api('jobs/demo.traffic/run', { payload: { seconds: 3600, outage: false } }))
+  const { api, at } = await studio.clusters.orders()
+  const isDown = async () => JSON.stringify(await api('status')).includes('connection_down')
+  if (!await isDown()) await api('jobs/demo.traffic/run', { payload: { seconds: 3600 } })
+  await studio.until(isDown, 'the partner is down')
+  await at(path)
 }
 
 /** Starts all clusters, and returns the first, so that the sidebar shows it. */
@@ -87,10 +89,6 @@ export const screens = {
     await put({ 'outgoing/carrier': carrier('api.carrier', '5s') }, 'The carrier has a new address')
     await button('Show differences').click()
     await page.getByText('Their changes').waitFor()
-    studio.afterPicture.push(async () => {
-      await page.keyboard.press('Escape')
-      await button('Discard changes').first().click()
-    })
   },
   async yaml(studio) {
     const { page } = studio
@@ -123,13 +121,6 @@ export const screens = {
     await studio.dialog.locator('input').fill('carr')
     await page.getByRole('option', { name: /carrier/ }).first().waitFor()
   },
-  async overview(studio) {
-    const { started, at } = await studio.clusters.orders()
-    await setTimeout(Math.max(0, started + chartMs - performance.now()))
-    await at('?last=15m')
-    await studio.button('Hide checklist').click()
-    await studio.page.locator('main canvas').first().waitFor()
-  },
   async home(studio) {
     await allClusters(studio)
     await studio.home()
@@ -142,14 +133,19 @@ export const screens = {
     studio.afterPicture.push(() => rotate('online'))
     await studio.page.locator('[data-state="draining"]').waitFor()
   },
-  async alerts(studio) {
-    await outage(studio, '/alerts')
-    await studio.page.locator('.alert-row', { hasText: 'demo.partner' }).first().waitFor({ timeout: 120_000 })
+  async overview(studio) {
+    const { started } = await studio.clusters.orders()
+    await setTimeout(Math.max(0, started + chartMs - performance.now()))
+    await outage(studio, '?last=15m')
+    await studio.button('Hide checklist').click()
+    await studio.page.locator('main canvas').first().waitFor()
   },
   async flow(studio) {
     await outage(studio, '/flow')
-    const { api } = await studio.clusters.orders()
-    await studio.until(async () => JSON.stringify(await api('status')).includes('connection_down'), 'the partner is down')
     await studio.page.locator('.react-flow__node').first().waitFor()
+  },
+  async alerts(studio) {
+    await outage(studio, '/alerts')
+    await studio.page.locator('.alert-row', { hasText: 'demo.partner' }).first().waitFor({ timeout: 60_000 })
   },
 }
