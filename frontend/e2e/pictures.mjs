@@ -14,10 +14,10 @@ import { makeClusters } from './pictures/clusters.mjs'
 import { hosts } from './pictures/hosts.mjs'
 import { recipes } from './pictures/recipes.mjs'
 import { repairs, reverts } from './pictures/repairs.mjs'
-import { screens } from './pictures/screens.mjs'
+import { demo, incident, screens } from './pictures/screens.mjs'
 
-/** The lists of clusters and to-do items precede the pictures that add promotions and broken clusters. */
-const pictures = { ...recipes, ...repairs, ...screens, ...reverts, ...hosts }
+/** Each group changes what the earlier ones show. The incident is last, because its charts need minutes of traffic. */
+const pictures = { demo, ...recipes, ...repairs, ...screens, ...reverts, ...hosts, ...incident }
 
 const [node, consoleProgram, folder, ...chosen] = process.argv.slice(2)
 for (const name of chosen) assert.ok(name in pictures, `there is no picture ${name}; there are ${Object.keys(pictures).join(', ')}`)
@@ -30,6 +30,7 @@ function compress(png, colors) {
 
 async function capture(page, part) {
   await page.mouse.move(0, 0)
+  await page.locator('.blank[role=status][aria-live]').first().waitFor({ state: 'detached' }) // nothing is loading
   await page.evaluate(() => document.fonts.ready)
   await page.waitForTimeout(800) // charts and diagrams do not signal that they are drawn
   const clip = part?.boundingBox ? await part.boundingBox() : part
@@ -41,7 +42,7 @@ async function take(studio, name) {
   const { page, say } = studio
   const started = performance.now()
   try {
-    await page.setViewportSize(name in screens ? { width: 1440, height: 900 } : { width: 1200, height: 760 })
+    await page.setViewportSize(name in screens || name in incident ? { width: 1440, height: 900 } : { width: 1200, height: 760 })
     const png = await capture(page, await pictures[name](studio))
     writeFileSync(join(folder, `${name}.png`), png)
     say(`ok   ${name} (${Math.round(png.length / 1000)} kB, ${Math.round((performance.now() - started) / 1000)} s)\n`)
@@ -62,18 +63,19 @@ mkdirSync(folder, { recursive: true })
 const kit = await makeKit({ node, console: consoleProgram, ui: join(import.meta.dirname, '../dist'), short: true, nodes: 1 })
 const stops = []
 try {
-  kit.context.setDefaultTimeout(12_000)
+  kit.context.setDefaultTimeout(30_000)
   await kit.context.addInitScript(() => location.host && localStorage.clear()) // no picture inherits a draft
   await kit.page.goto(kit.desktop.link)
   const studio = { ...kit, stops, start: new URL('/#/', kit.desktop.link).href, afterPicture: [], dialog: kit.page.getByRole('dialog'), clusters: makeClusters(kit, stops) }
   if (names.includes('overview')) await studio.clusters.orders() // its charts fill while other pictures are taken
   const failed = []
   for (const name of names) if (!await take(studio, name)) failed.push(name)
+  kit.say(`${names.length - failed.length} of ${names.length} pictures in ${Math.round(performance.now() / 1000)} s\n`)
   if (failed.length > 0) {
     kit.say(`to retry: make screenshots NAMES="${failed.join(' ')}"\n`)
     process.exitCode = 1
   }
 } finally {
-  await Promise.all(stops.map((stop) => stop()))
+  for (const stop of stops) await stop()
   await kit.stop()
 }

@@ -4,9 +4,12 @@ import { once } from 'node:events'
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
+import { until } from '../kit.mjs'
 import { pgpKey } from '../pgp.mjs'
 
 const products = [{ code: 'LAMP-20W', name: 'LED lamp 20 W', price: 14.5 }, { code: 'DIM-1', name: 'Dimmer', price: 12.5 }, { code: 'CABLE-5M', name: 'Cable, 5 m', price: 3.2 }]
+
+const stockList = 'Item,Name,Price,Quantity\nLAMP-20W,LED lamp 20 W,14.50,120\nDIM-1,Dimmer,12.50,35\nCABLE-5M,"Cable, 5 m",3.20,400\n'
 
 const warehouseCode = `import { service, ServiceError, workflow } from "@signalbox/sdk";
 const closed = () => new ServiceError("carrier.closed", "The carrier's system is closed for maintenance", 500);
@@ -48,15 +51,16 @@ export async function connect(kit, up, profile) {
   }
   const documentOf = ([key, spec]) => ({ name: key, text: JSON.stringify({ kind: key.split('/')[0], name: key.split('/')[1], spec }) })
   const put = (all, reason) => api('apply', { reason, documents: Object.entries(all).map(documentOf) })
-  await put({ 'alert/disk': { condition: 'disk', enabled: false } }, 'The hosts have their own disk monitoring')
+  await put({ 'alert/disk': { condition: 'disk', enabled: false } }, 'Use the disk monitoring of the hosts')
   return {
     id, up, api, put,
     at: (path) => kit.page.evaluate((to) => { location.hash = to }, `#/c/${id}${path}`),
     deploy: (name, text) => api('deploy', { packages: [{ name, files: { 'main.ts': { text } } }] }),
     drop: (folder, name, text) => {
-      mkdirSync(join(up.dir, 'files', folder), { recursive: true })
-      writeFileSync(join(up.dir, 'next'), text)
-      renameSync(join(up.dir, 'next'), join(up.dir, 'files', folder, name))
+      const { dir } = up.nodes[0]
+      mkdirSync(join(dir, 'files', folder), { recursive: true })
+      writeFileSync(join(dir, 'next'), text)
+      renameSync(join(dir, 'next'), join(dir, 'files', folder, name))
     },
   }
 }
@@ -85,15 +89,25 @@ async function test(kit, stops) {
     'security/bank-key': { type: 'pgp', pgp: { private_key: pgpKey() } },
   })
   await cluster.deploy('workbook', workbookCode)
-  cluster.drop('demo-inbox', 'stock.csv', 'Item,Name,Price,Quantity\nLAMP-20W,LED lamp 20 W,14.50,120\nDIM-1,Dimmer,12.50,35\nCABLE-5M,"Cable, 5 m",3.20,400\n')
+  cluster.drop('demo-inbox', 'stock.csv', stockList)
   return cluster
 }
 
 /** Three nodes with the demo under traffic. */
-async function orders(kit) {
+async function orders(kit, stops) {
   const cluster = await connect(kit, await kit.cluster({ nodes: 3 }), { name: 'Orders', environment: 'production', colour: '#0b7285' })
   await cluster.put({ 'outgoing/carrier': carrier('carrier', '5s'), 'outgoing/customs': carrier('customs', '20s') }, 'Prepare the new carrier')
   await cluster.api('jobs/demo.traffic/run', { payload: { seconds: 3600, outage: false } })
+  cluster.drop('demo-inbox', 'stock.csv', stockList)
+
+  // The demo's own traffic reaches only one node.
+  const list = ({ traffic }) => fetch(`${traffic}/demo/orders`).then((response) => response.text()).catch(() => undefined)
+  const timer = setInterval(() => cluster.up.nodes.forEach(list), 500)
+  stops.push(() => clearInterval(timer))
+
+  // The test cluster has the same approval, and the to-do list should show it once.
+  await until(async () => (await cluster.api('todo')).items.some(({ kind }) => kind === 'approval'), 'the purchase waits')
+  await cluster.api('workflow-runs/signal', { runs: [{ workflow: 'demo.purchases.approve', id: 'PR-1001' }], signal: 'approved' })
   return { ...cluster, started: performance.now() }
 }
 

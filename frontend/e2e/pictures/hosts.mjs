@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import { password } from '../kit.mjs'
 import { waitingHost } from '../setup.mjs'
 import { connect, topicChannel } from './clusters.mjs'
-import { pageOfHeight } from './repairs.mjs'
+import { between, pageOfHeight } from './crop.mjs'
 
 const passphrase = 'correct horse battery staple'
 
@@ -22,6 +22,20 @@ async function pasteLink({ page, button }, host) {
   await button('Continue').click()
 }
 
+/** The setup form down to a field. The rest shows the name and paths of this machine. */
+async function setupForm(page, last) {
+  await page.setViewportSize({ width: 1200, height: 1100 })
+  return between(page.locator('main fieldset').first(), last)
+}
+
+/** Stops the hosts and removes their cluster after the picture, so that later ones do not count it. */
+function removeAfterPicture(studio, id, running) {
+  studio.afterPicture.push(async () => {
+    await studio.app(`clusters/${id}`, { method: 'DELETE' })
+    await Promise.all(running.map((host) => host.stop()))
+  })
+}
+
 let backup
 
 async function backUpDepot(studio) {
@@ -34,12 +48,12 @@ async function backUpDepot(studio) {
   const file = join(studio.rig.dir, 'depot.sbx')
   await cli(studio, depot.up, 'backup', '--to', file, '--no-verify')
   await depot.up.stop()
-  return file
+  return { file, id: depot.id }
 }
 
 async function fillRestore(studio) {
   const { page } = studio
-  const file = await (backup ??= backUpDepot(studio))
+  const { file, id } = await (backup ??= backUpDepot(studio))
   const host = await startHost(studio)
   await page.getByRole('link', { name: 'Set up a host' }).click()
   await pasteLink(studio, host)
@@ -48,7 +62,7 @@ async function fillRestore(studio) {
   await page.getByLabel('Passphrase', { exact: true }).fill(passphrase)
   await page.getByLabel('Node name', { exact: true }).fill('depot-2')
   await page.getByRole('radio', { name: /the site has no relay/ }).check()
-  return host
+  return { host, id }
 }
 
 let plant
@@ -61,12 +75,12 @@ async function losePlant(studio) {
   for (const [i, host] of others.entries()) await cli(studio, first, 'setup', host.link, '--forward', '--node', 'bc'[i])
   await studio.until(async () => JSON.parse(await cli(studio, first, 'odb', 'group')).spare === 1, 'all three vote')
   await Promise.all(others.map((host) => host.stop()))
-  return body.cluster
+  return { id: body.cluster, survivor: first }
 }
 
 async function fillRescue(studio) {
   const { page, button, dialog } = studio
-  const id = await (plant ??= losePlant(studio))
+  const { id } = await (plant ??= losePlant(studio))
   await page.evaluate((to) => { location.hash = to }, `#/c/${id}`)
   await page.getByRole('link', { name: 'Recovery options' }).click()
   await button('Rescue the cluster').click()
@@ -77,12 +91,12 @@ async function fillRescue(studio) {
 export const hosts = {
   async restore(studio) {
     await fillRestore(studio)
-    await studio.page.setViewportSize({ width: 1200, height: 1100 })
-    return studio.page.locator('main form').last()
+    return setupForm(studio.page, studio.page.getByLabel('Node name', { exact: true }))
   },
   async resume(studio) {
     const { page, button } = studio
-    const host = await fillRestore(studio)
+    const { host, id } = await fillRestore(studio)
+    removeAfterPicture(studio, id, [host])
     await button('Restore backup').click()
     await button('Use the restored node').click()
     await button('Replace addresses').click()
@@ -100,13 +114,14 @@ export const hosts = {
   async 'replace-node'(studio) {
     const { page, button } = studio
     await fillRescue(studio)
+    const { id, survivor } = await plant
+    removeAfterPicture(studio, id, [survivor])
     await button('Rescue now').click()
     await page.getByRole('link', { name: 'Replace b' }).click()
     await page.getByLabel('Connection to the host').first().click()
     await page.getByRole('option', { name: 'Through a node of plant' }).click()
     await pasteLink(studio, await startHost(studio))
     await button('Replace node').waitFor()
-    await page.setViewportSize({ width: 1200, height: 1100 })
-    return page.locator('main form').last()
+    return setupForm(page, page.getByRole('combobox', { name: 'Failed node' }))
   },
 }

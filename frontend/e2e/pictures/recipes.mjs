@@ -1,5 +1,6 @@
 // Follows each recipe of docs/guides/recipes.md, so a picture fails if its steps no longer complete an integration.
 import { builderDriver } from '../builderdriver.mjs'
+import { belowPipeline } from './crop.mjs'
 
 /** Opens the builder on a card of the gallery. */
 export async function openBuilder(studio, card, name) {
@@ -7,8 +8,9 @@ export async function openBuilder(studio, card, name) {
   const cluster = await studio.clusters.test()
   const driver = builderDriver({ ...studio, at: cluster.at })
   await driver.start(card, name)
+  const settings = page.locator('.builder-pane').first()
   return {
-    ...driver, page, button, dialog, cluster,
+    ...driver, page, button, dialog, cluster, settings,
     paste: async (text) => {
       await button('Paste text').click()
       await driver.fill('Sample text', text)
@@ -18,15 +20,13 @@ export async function openBuilder(studio, card, name) {
       await driver.select('Write mode', 'Insert or update')
       await driver.select('Key columns', key)
     },
-    complete: () => button('Create integration').click({ trial: true }),
+    /** Waits until the integration could be created, and returns to the top of the settings. */
+    complete: async () => {
+      await button('Create integration').click({ trial: true })
+      await page.evaluate(() => document.activeElement.blur())
+      await settings.evaluate((pane) => pane.scrollTo(0, 0))
+    },
   }
-}
-
-/** The rectangle of the pipeline and what follows it, down to the end of `last`. */
-export async function belowPipeline(page, last) {
-  const top = await page.locator('.builder-pipeline').boundingBox()
-  const bottom = await page.locator(last).boundingBox()
-  return { x: top.x - 8, y: top.y - 8, width: top.width + 16, height: bottom.y + bottom.height - top.y + 16 }
 }
 
 /** `steps` can return the label of a setting that must be in view. */
@@ -34,11 +34,8 @@ const recipe = (card, name, steps) => async (studio) => {
   const builder = await openBuilder(studio, card, name)
   const label = await steps(builder)
   await builder.complete()
-  await studio.page.evaluate(() => document.activeElement.blur())
-  const settings = studio.page.locator('.builder-pane').first()
-  await settings.evaluate((pane) => pane.scrollTo(0, 0))
-  if (label) await settings.getByText(label, { exact: true }).first().evaluate((element) => element.scrollIntoView({ block: 'center' }))
-  await studio.page.setViewportSize({ width: 1200, height: 700 })
+  await studio.page.setViewportSize({ width: 1280, height: 700 })
+  if (label) await builder.settings.getByText(label, { exact: true }).first().evaluate((element) => element.scrollIntoView({ block: 'center' }))
   return belowPipeline(studio.page, '.builder-panes')
 }
 
@@ -66,20 +63,23 @@ export const recipes = {
     await paste('{"number": "A-1", "quantity": 2}')
     await append('target', 'SQL table')
     await upsert('number')
-    return 'Write mode'
+    return 'Key columns'
   }),
   'recipe-file-to-table': recipe('Load files into a table', 'prices', async ({ paste, part, upsert }) => {
     await paste('SKU;Name;Price;Valid from\n007;Desk lamp;1.249,50;01.03.2027\n008;Cable, 5 m;3,00;15.03.2027')
     await part('SQL table')
     await upsert('SKU')
   }),
-  'recipe-filter': recipe('Load only some rows', 'articles', async ({ paste, part, select, counts }) => {
+  'recipe-filter': recipe('Load only some rows', 'articles', async ({ paste, part, select, counts, upsert }) => {
     await paste('SKU;Name;Price\n007;Desk lamp;1.249,50\n008;Cable, 5 m;3,00\nTotal;;1.252,50')
     await part('Filter')
     await select('Field', 'SKU')
     await select('Comparison', 'is not')
     await select('Value', 'Total')
     await counts(3, 2, 1, 0)
+    await part('SQL table')
+    await upsert('SKU')
+    await part('Filter')
   }),
   'recipe-workbook-to-table': recipe('Load Excel into a table', 'count', async ({ cluster, upload, part, upsert, counts }) => {
     const rows = [['LAMP-20W', 'A-01', 120], ['DIM-1', 'A-07', 35], ['CABLE-5M', 'C-12', 400]].map(([Item, Location, Quantity]) => ({ Item, Location, Quantity }))
@@ -105,6 +105,7 @@ export const recipes = {
     await part('SQL table', 1)
     await select('One result for each', 'invoice.line[]')
     await select('Key columns', 'number')
+    return 'Key columns'
   }),
   'recipe-group': recipe('Group rows into documents', 'order-files', async ({ paste, part, select, button }) => {
     await paste('Order,Item,Amount\n4711,LAMP-20W,29.00\n4712,DIM-1,62.50\n4711,CABLE-5M,9.60')

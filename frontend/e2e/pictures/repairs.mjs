@@ -1,7 +1,7 @@
 // The examples of the manual's repairs, up to their last confirmation.
 import { reviewPage } from '../sites.mjs'
 import { carrier } from './clusters.mjs'
-import { belowPipeline } from './recipes.mjs'
+import { belowPipeline, pageOfHeight } from './crop.mjs'
 
 /** Opens the to-do list of a cluster, and returns the card whose title starts with a text. */
 export async function todoCard({ page }, cluster, title) {
@@ -68,17 +68,11 @@ export const repairs = {
   },
 }
 
-/** The page beside the sidebar, in a window that is just high enough for it. */
-export async function pageOfHeight(page, height) {
-  await page.setViewportSize({ width: 1200, height })
-  return page.locator('main')
-}
-
 export const reverts = {
   async 'revert-promotion'({ page, button, clusters }) {
     const [test, warehouse] = [await clusters.test(), await clusters.warehouse()]
     const review = reviewPage(page)
-    await warehouse.put({ 'outgoing/carrier': carrier('carrier', '30s') })
+    await warehouse.put({ 'outgoing/carrier': carrier('carrier', '20s') })
     await test.put({ 'outgoing/carrier': carrier('carrier', '2s') })
     await page.evaluate((to) => { location.hash = to }, `#/compare?a=${test.id}&b=${warehouse.id}`)
     await page.getByRole('row').filter({ has: page.getByText('carrier', { exact: true }) }).getByRole('checkbox').check()
@@ -89,20 +83,21 @@ export const reverts = {
     await page.getByLabel('Continue if not verified').check()
     await button('Promote to 1 cluster').click()
     await review.summary('done')
+    await page.reload() // removes the notice
     await button('Revert…').click()
     await review.planned()
-    return pageOfHeight(page, 560)
+    return pageOfHeight(page, 400)
   },
   async 'revert-revision'({ page, clusters }) {
     const warehouse = await clusters.warehouse()
     const spec = { method: 'POST', path: '/orders', service: 'orders.confirm' }
     await warehouse.put({ 'channel/orders': spec }, 'Accept orders')
-    await warehouse.put({ 'channel/orders': { ...spec, enabled: false } }, 'Disable unused channels')
+    await warehouse.put({ 'channel/orders': { ...spec, path: '/order' } }, 'Shorten the paths')
     await warehouse.put({ 'cache/prices': {} }, 'Cache the prices')
     await warehouse.at('/history')
-    await page.getByText('Disable unused channels').click()
+    await page.getByText('Shorten the paths').click()
     await page.getByRole('link', { name: /^Revert revision/ }).click()
     await reviewPage(page).planned()
-    return pageOfHeight(page, 520)
+    return pageOfHeight(page, 480)
   },
 }

@@ -1,6 +1,7 @@
 // Whole screens, for the README and the overview of the app.
 import { setTimeout } from 'node:timers/promises'
 import { carrier } from './clusters.mjs'
+import { pageOfHeight } from './crop.mjs'
 import { openBuilder } from './recipes.mjs'
 import { todoCard } from './repairs.mjs'
 
@@ -43,15 +44,17 @@ async function allClusters(studio) {
   return orders
 }
 
+export async function demo({ page, clusters }) {
+  await (await clusters.test()).at('')
+  await page.getByRole('link', { name: 'Send an order' }).waitFor()
+  await page.getByRole('link', { name: /^Decide: / }).waitFor()
+  await page.setViewportSize({ width: 1200, height: 768 })
+}
+
 export const screens = {
-  async demo({ page, clusters }) {
-    await (await clusters.test()).at('')
-    await page.getByRole('link', { name: 'Send an order' }).waitFor()
-    await page.setViewportSize({ width: 1200, height: 640 })
-  },
   async builder(studio) {
     const builder = await openBuilder(studio, 'Load only some rows', 'partner-orders')
-    const { page, select, part, upsert, counts, complete } = builder
+    const { select, part, upsert, counts, complete } = builder
     await builder.upload('orders.csv', sample)
     await part('Filter')
     await select('Field', 'Status')
@@ -61,7 +64,6 @@ export const screens = {
     await upsert('Number')
     await counts(8, 6, 1, 1)
     await complete()
-    await page.locator('.builder-pane').first().evaluate((pane) => pane.scrollTo(0, 0))
   },
   async todo(studio) {
     await allClusters(studio)
@@ -72,10 +74,11 @@ export const screens = {
     const card = await todoCard(studio, await studio.clusters.orders(), 'demo.returns.create')
     await card.getByRole('link', { name: 'Fix' }).click()
     await studio.page.locator('.cm-marker-error').waitFor()
+    await studio.page.getByText('No type errors').waitFor()
   },
   async list(studio) {
     await open(studio, '/d/channel')
-    await studio.row(/demo.orders.create/).first().waitFor()
+    for (const name of [/demo.rates.convert/, /demo.rates.store/]) await studio.row(name).getByRole('checkbox').check()
   },
   async nodes(studio) {
     await open(studio, '/nodes')
@@ -101,13 +104,16 @@ export const screens = {
   },
   async editor(studio) {
     await open(studio, '/package/orders')
+    await studio.page.getByText('src/services.ts', { exact: true }).click()
     await studio.page.getByText('No type errors').waitFor()
   },
   async history(studio) {
-    const { api, at } = await studio.clusters.orders()
+    const { api, at, put } = await studio.clusters.orders()
+    await put({ 'outgoing/customs': carrier('api.customs', '10s') }, 'Use the new customs API')
+    await put({ 'outgoing/tariffs': carrier('tariffs', '5s'), 'outgoing/carrier': carrier('api.carrier', '8s') }, 'Add the tariff service')
     const [{ revision }] = (await api('history?limit=1')).items
     await at(`/history/compare?from=${revision - 2}&to=${revision}`)
-    await studio.page.getByText('carrier').first().waitFor()
+    await studio.page.getByText('tariffs').first().waitFor()
   },
   async compare({ page, clusters }) {
     const [test, orders] = [await clusters.test(), await clusters.orders()]
@@ -125,6 +131,7 @@ export const screens = {
     await allClusters(studio)
     await studio.home()
     await studio.row(/Warehouse/).getByText(/\d+ open/).waitFor()
+    await studio.page.setViewportSize({ width: 1440, height: 768 })
   },
   async balancer(studio) {
     const { api, up } = await open(studio, '/balancer')
@@ -132,13 +139,18 @@ export const screens = {
     await rotate('draining')
     studio.afterPicture.push(() => rotate('online'))
     await studio.page.locator('[data-state="draining"]').waitFor()
+    return pageOfHeight(studio.page, 630)
   },
+}
+
+export const incident = {
   async overview(studio) {
     const { started } = await studio.clusters.orders()
     await setTimeout(Math.max(0, started + chartMs - performance.now()))
     await outage(studio, '?last=15m')
     await studio.button('Hide checklist').click()
     await studio.page.locator('main canvas').first().waitFor()
+    await studio.page.setViewportSize({ width: 1440, height: 1020 })
   },
   async flow(studio) {
     await outage(studio, '/flow')
