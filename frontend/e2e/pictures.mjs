@@ -33,6 +33,7 @@ async function capture(page, part) {
   await page.locator('.blank[role=status][aria-live]').first().waitFor({ state: 'detached' }) // nothing is loading
   await page.evaluate(() => document.fonts.ready)
   await page.waitForTimeout(800) // charts and diagrams do not signal that they are drawn
+  await part?.scrollIntoViewIfNeeded?.()
   const clip = part?.boundingBox ? await part.boundingBox() : part
   return compress(await page.screenshot({ animations: 'disabled', ...(clip && { clip }) }), clip ? 64 : 128)
 }
