@@ -112,7 +112,7 @@ async function demoRepairs({ page, step, look, at, api, button, choose }) {
     await look('demo-rejected')
     await button('Correct…').click()
     await page.getByRole('dialog').locator('input[value="many"]').fill('400')
-    await button('Resend').click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Resend' }).click()
     await page.getByText('3 read, 3 written').waitFor()
     await attach('next.csv', sample)
     await button('Send').waitFor()
