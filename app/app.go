@@ -248,7 +248,9 @@ func (a *App) clusters() []api.Cluster {
 	out := []api.Cluster{}
 	for _, e := range a.list.all() {
 		if c, err := a.conn(e.ID); err == nil {
-			out = append(out, c.show())
+			shown := c.show()
+			shown.CopyOf = a.list.originalOf(e)
+			out = append(out, shown)
 		}
 	}
 	return a.markStopped(out...)

@@ -105,6 +105,17 @@ func (l *list) identify(fingerprint, id string) (found entry, certain bool) {
 	return same[max(i, 0)], i >= 0 || len(same) == 1
 }
 
+// originalOf returns the name of the cluster of which e is a test copy, or "" if it is none.
+func (l *list) originalOf(e entry) string {
+	if e.Environment != "test" {
+		return ""
+	}
+	if first := l.of(e.Fingerprint); first.ID != e.ID {
+		return first.Name
+	}
+	return ""
+}
+
 // put adds a cluster, or replaces the one with the id, and writes the file.
 func (l *list) put(e entry) error {
 	l.mu.Lock()

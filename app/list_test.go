@@ -23,3 +23,19 @@ func TestTestCopyIsDistinguishedFromItsOriginal(t *testing.T) {
 		}
 	}
 }
+
+func TestTestCopyNamesItsOriginal(t *testing.T) {
+	t.Parallel()
+	l := &list{entries: []entry{
+		{"original", SaveCluster{Name: "depot", Fingerprint: "a", Environment: "test"}},
+		{"other", SaveCluster{Fingerprint: "b", Environment: "test"}},
+		{"copy", SaveCluster{Fingerprint: "a", Environment: "test"}},
+		{"successor", SaveCluster{Fingerprint: "a", Environment: "production"}},
+	}}
+	want := map[string]string{"copy": "depot"}
+	for _, e := range l.all() {
+		if got := l.originalOf(e); got != want[e.ID] {
+			t.Errorf("%s: got %q, want %q", e.ID, got, want[e.ID])
+		}
+	}
+}

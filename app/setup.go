@@ -123,6 +123,17 @@ func asInvalid(err error) error {
 	return err
 }
 
+// setupProblem reports a rejected passphrase at its field. The host has already accepted the
+// link's code, so it forbids a restore for no other reason.
+func setupProblem(action client.SetupAction, err error) error {
+	if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusForbidden && action == client.SetupRestore {
+		var f problem.Faults
+		f.Add("/setup/passphrase", "the passphrase is incorrect")
+		return f.Err()
+	}
+	return asInvalid(err)
+}
+
 func (a *App) describeHost(r *http.Request) (any, error) {
 	in, err := problem.Decode[Paste](r)
 	if err != nil {
@@ -172,7 +183,7 @@ func (a *App) setUpHost(r *http.Request) (any, error) {
 	defer host.Close()
 	var out HostSetUp
 	if out.Result, err = host.Setup(r.Context(), in.Setup); err != nil {
-		return nil, asInvalid(err)
+		return nil, setupProblem(in.Setup.Action, err)
 	}
 	out.Result.Token = ""
 	if err := a.adopt(r.Context(), &out, in.Setup, in.Cluster); err != nil {

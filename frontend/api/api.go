@@ -84,6 +84,8 @@ type Cluster struct {
 	Status *Known `json:"status,omitempty" jsonschema:"the last known state; absent if none was ever read"`
 
 	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for why"`
+
+	CopyOf string `json:"copy_of,omitempty" jsonschema:"for a test copy, the name of its original: an earlier cluster in the list that has the same CA"`
 }
 
 // Known is what a cluster last said of itself.

@@ -4863,6 +4863,8 @@ export interface Cluster {
   status?: Known;
   /** a code for why */
   cause?: Cause;
+  /** for a test copy, the name of its original: an earlier cluster in the list that has the same CA */
+  copy_of?: string;
 }
 
 /** Known is what a cluster last said of itself. */
