@@ -12,11 +12,16 @@ import (
 	"path/filepath"
 	"strings"
 
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 )
+
+// causeNotAllowed is the cause of a folder that is outside the node's file_roots.
+const causeNotAllowed = "folder_not_allowed"
 
 // Connector opens folders.
 type Connector struct {
@@ -84,8 +89,9 @@ func (c Connector) resolve(spec *odb.OutgoingSpec, h connector.Host) (*link, err
 		}
 	}
 	if best.root == "" {
-		return nil, fmt.Errorf("the folder %s is outside the allowed roots (%s); add it to file_roots in this node's node.toml or to SIGNALBOX_FILE_ROOTS, and restart the node",
+		text := fmt.Sprintf("the folder %s is outside the allowed roots (%s); add it to file_roots in this node's node.toml or to SIGNALBOX_FILE_ROOTS, and restart the node",
 			wanted, strings.Join(append([]string{c.Own}, c.Roots...), ", "))
+		return nil, failure.New(text, base.NewCause(causeNotAllowed))
 	}
 	return best, nil
 }

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
 )
 
 // No path and no link leads out of the folder.
@@ -50,6 +51,16 @@ func TestNothingOutside(t *testing.T) {
 	b.holds(secret, "s")
 	if all, err := os.ReadDir(outside); err != nil || len(all) != 1 {
 		t.Errorf("outside are now %v, %v", all, err)
+	}
+}
+
+func TestFolderOutsideTheRootsHasACause(t *testing.T) {
+	t.Parallel()
+	spec := &odb.OutgoingSpec{Type: "folder"}
+	spec.Folder.Root = t.TempDir()
+	got := newBox(t).Test(t.Context(), "x", spec)
+	if got.Step != "settings" || got.Cause == nil || got.Cause.Code != "folder_not_allowed" {
+		t.Errorf("got %+v", got)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
 )
@@ -32,6 +33,9 @@ func (m *Manager) Test(ctx context.Context, name string, spec *odb.OutgoingSpec)
 		return out
 	}
 	out.Step, out.Cause = cmp.Or(string(connector.StepOf(err)), stepPing), connector.Classify(err)
+	if known, ok := errors.AsType[failure.Diagnoser](err); ok && out.Cause == nil { // a setting's error has a cause only if it names one
+		out.Cause = failure.Classify(known)
+	}
 	out.Error = strings.TrimPrefix(strings.TrimPrefix(shown(err), name+": "), out.Step+" failed: ")
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) && out.Step == stepPing {
 		out.Error = fmt.Sprintf("the server did not respond within %s", limit)
