@@ -29,6 +29,7 @@ export default async function backups({ page, step, look, at, api, button, field
     await look('backups-form')
     await page.getByLabel('Confirm passphrase').fill('hush-umbrella-kiosk-parade')
     await button('Review and save').click()
+    await page.getByRole('dialog').getByText('is a folder on the node’s own disk').waitFor()
     await page.getByRole('dialog').getByRole('button', { name: /^(Save|Create)/ }).click()
     await heading('e2e-nightly')
   })
@@ -65,8 +66,10 @@ export default async function backups({ page, step, look, at, api, button, field
 }
 
 async function pickSchedule(page, field) {
-  await page.getByRole('combobox', { name: 'Common schedules' }).click()
+  await page.getByRole('combobox', { name: 'Schedule' }).click()
   assert.equal(await page.getByRole('option', { name: 'Every N minutes' }).count(), 0)
   await page.getByRole('option', { name: 'Last day of the month' }).click()
+  await page.getByRole('combobox', { name: 'Schedule' }).click()
+  await page.getByRole('option', { name: 'Custom (cron)' }).click()
   assert.equal(await field('/cron').inputValue(), '0 3 L * *')
 }

@@ -66,6 +66,8 @@ async function enterAll({ hash, name, entries }) {
   if (name) await fill(form(), name)
   for (const entry of entries) {
     const { pointer, value } = entry
+    // Cron is a choice of the schedule's picker.
+    if (pointer === '/cron') await enterValue('/schedule', { enum: true }, 'cron')
     const box = await until(`the field ${pointer}`, () => reveal(pointer))
     if (entry.secret) {
       const [key, text] = entry['x-secret'] ? ['', value] : Object.entries(value)[0]

@@ -29,9 +29,12 @@ async function make(kit) {
   await step('the next calls are there while the rule is typed, and its faults at their fields', async () => {
     await page.getByLabel('Name', { exact: true }).first().fill('nightly')
     await field('/service').fill('e2e.nightly')
-    await page.getByRole('combobox', { name: 'Common schedules' }).click()
+    assert.equal(await field('/cron').count(), 0, 'cron is only a custom choice')
+    await page.getByRole('combobox', { name: 'Schedule' }).click()
     await page.getByRole('option', { name: 'Every day at' }).click()
     await page.locator('.next-calls li').nth(5).getByText('02:30').waitFor()
+    await page.getByRole('combobox', { name: 'Schedule' }).click()
+    await page.getByRole('option', { name: 'Custom (cron)' }).click()
     assert.equal(await field('/cron').inputValue(), '30 2 * * *')
     await field('/zone').fill('Europe/Warsaw')
     await page.locator('.next-calls').getByText('your time').first().waitFor()

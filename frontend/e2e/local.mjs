@@ -20,6 +20,7 @@ export default async function local({ page, step, look, button, heading, home, w
     await choose('Stop')
     await page.locator('.status-badge[data-state="stopped"]').waitFor()
     await look('local-stopped')
+    await button('Start').waitFor()
     await button('This computer').click()
     await page.getByText('Stopped. Its data is retained.').waitFor()
     await choose('Reset…')

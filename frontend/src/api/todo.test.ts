@@ -29,3 +29,8 @@ it('counts waiting rollouts, and does not assume that there are none', () => {
   expect(countText(countTodo([clusterTodo(up, one)], { rollouts: [{} as Rollout], known: true }))).toBe('2')
   expect(countTodo([clusterTodo(up, empty)], { rollouts: [], known: false }).exact).toBe(false)
 })
+
+it('does not count the pauses of a restore on a test copy', () => {
+  const items = [...['cluster', 'backup', 'runs', 'job'].map((reason) => ({ kind: 'paused', reason })), { kind: 'approval' }] as TodoItem[]
+  expect([up, { ...up, copy_of: 'depot' }].map((cluster) => countTodo([clusterTodo(cluster, { items })], noRollouts).n)).toEqual([5, 2])
+})

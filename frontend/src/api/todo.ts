@@ -68,6 +68,12 @@ export function useWaitingRollouts(): WaitingRollouts {
   return { rollouts: data.filter((one) => isUnfinished(one) && !runs.has(one.id)), known: !own || isSuccess }
 }
 
+/** Whether an item is a restore's pause on a test copy, which is meant to stay. */
+export const isIntendedPause = (cluster: Cluster, { kind, reason }: TodoItem): boolean => !!cluster.copy_of && kind === 'paused' && reason !== 'job'
+
+/** The items that need a person. */
+export const openItems = ({ cluster, items }: ClusterTodo): TodoItem[] => items.filter((item) => !isIntendedPause(cluster, item))
+
 export interface TodoCount {
   n: number
   /** False if there may be more. */
@@ -79,7 +85,7 @@ export interface TodoCount {
 export function countTodo(lists: readonly ClusterTodo[], { rollouts, known }: WaitingRollouts): TodoCount {
   const unknown = lists.filter((one) => one.coverage !== 'complete')
   return {
-    n: lists.reduce((sum, one) => sum + one.items.length + one.omitted, rollouts.length),
+    n: lists.reduce((sum, one) => sum + openItems(one).length + one.omitted, rollouts.length),
     exact: known && unknown.length === 0,
     loading: unknown.length > 0 && unknown.every((one) => one.coverage === 'loading'),
   }

@@ -6,6 +6,7 @@ import { type ReactNode, useState } from 'react'
 import { useFixed } from '../api/queries'
 import { sees } from '../api/role'
 import type { Cluster } from '../api/types'
+import { StartButton } from '../shared/demo/local'
 import { go, href, type Route } from '../shared/router/router'
 import { Explained, Original } from '../shared/ui/Cause'
 import { dismiss, useNotices } from '../shared/ui/notice'
@@ -72,7 +73,7 @@ export function Shell({ clusters, cluster, route, children }: Props) {
 
 /** Says that what is shown is old, since when and why. Never in the way. */
 function Connection({ cluster }: { cluster: Cluster }) {
-  if (cluster.stopped) return <div className="strip" role="status">{t('local.stopped')} <a href={href([])}>{t('local.stopped.start')}</a></div>
+  if (cluster.stopped) return <div className="strip" role="status">{t('local.stopped')} <StartButton compact cluster={cluster} /></div>
   if (cluster.foreign_authority) return <div className="strip" data-state="down" role="alert"><strong>{t('foreign.title')}.</strong> {t('foreign.strip')} <a href={href(['c', cluster.id, 'settings'])}>{t('settings.title')}</a></div>
   if (cluster.sign_in_ended) return <div className="strip" role="status">{t('shell.signInEnded')} <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a><Original text={cluster.sign_in_ended} /></div>
   if (cluster.expires_soon) return <div className="strip" role="status">{t('shell.expiresSoon')} <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a></div>

@@ -6,6 +6,7 @@ import { may } from '../../api/role'
 import { type BackupSchedule, CauseCode, type Cluster } from '../../api/types'
 import { ResumeSchedule } from '../../shared/backups/ResumeSchedule'
 import { useFindingsOf } from '../../shared/health/useHealth'
+import { ScheduleText } from '../../shared/jobs/words'
 import { href } from '../../shared/router/router'
 import { causeText, Explained, Original } from '../../shared/ui/Cause'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -54,7 +55,7 @@ function Schedule({ cluster, schedule }: Props) {
       </div>
       {run.isError && <Failed error={run.error} />}
       <Problems cluster={cluster} schedule={schedule} />
-      {isLocal && <div className="box warn"><strong>{t('health.title.backup_local', { name })}.</strong> {t('health.advice.backup_local')}</div>}
+      {isLocal && <div className="box warn"><strong>{t('health.title.backup_local', { name })}.</strong> {t('health.advice.backup_local')} {writable && <a href={href(['c', cluster.id, 'd', 'backup', name])}>{t('health.action.destination')}</a>}</div>}
       <Facts cluster={cluster} schedule={schedule} />
       <StoredFiles cluster={cluster} schedule={schedule} />
     </section>
@@ -95,7 +96,7 @@ function Facts({ cluster, schedule: { connection, path, cron, zone, keep, next, 
       <dt>{t('schedules.destination')}</dt>
       <dd><a href={href(['c', cluster.id, 'd', 'outgoing', connection])}>{connection}</a>{path && ` · ${path}`} · {t('schedules.keep', { n: keep })}</dd>
       <dt>{t('schedules.next')}</dt>
-      <dd>{next ? <><In at={next} /> · <At at={next} /></> : t(paused ? 'schedules.paused' : 'schedules.disabled')} · <code>{cron}</code> {zone}</dd>
+      <dd>{next ? <><In at={next} /> · <At at={next} /></> : t(paused ? 'schedules.paused' : 'schedules.disabled')} · <ScheduleText when={cron} /> ({zone})</dd>
       <dt>{t('schedules.last')}</dt>
       <dd><Ago at={last?.at} /></dd>
       <dt>{t('schedules.test')}</dt>

@@ -1,6 +1,7 @@
 // The files of a backup schedule at its destination.
 import { Button } from '@mantine/core'
 import { useState } from 'react'
+import { useConnections } from '../../api/queries'
 import type { BackupSchedule, Cluster } from '../../api/types'
 import { notify } from '../../shared/ui/notice'
 import { Failed, Shown } from '../../shared/ui/states'
@@ -14,13 +15,17 @@ export function StoredFiles({ cluster, schedule }: { cluster: Cluster; schedule:
   const files = useFiles(cluster.id, schedule)
   const download = useDownload(cluster.id, schedule.name)
   const [all, setAll] = useState(false)
+  const { last } = schedule
+  const isFolder = useConnections(cluster.id).data?.find((one) => one.name === schedule.connection)?.type === 'folder'
+  const unlisted = !files.isPlaceholderData && files.data?.every((file) => file.name !== last?.file) ? last : undefined
   const save = (name: string) => download.mutate(name, { onSuccess: (where) => { if (where !== undefined) notify(t('backup.written', { where })) } })
   return (
     <div style={{ marginTop: 'var(--sb-3)' }}>
       {download.isError && <Failed error={download.error} />}
+      {unlisted && <p>{t(isFolder ? 'schedules.elsewhere' : 'schedules.unlisted', { file: unlisted.file, node: unlisted.node })}</p>}
       <Shown of={files}>
         {(list) => list.length === 0
-          ? <p className="quiet">{t('schedules.noFiles')}</p>
+          ? !last && <p className="quiet">{t('schedules.noFiles')}</p>
           : (
             <>
               <table className="plain">

@@ -3,7 +3,7 @@ import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { act } from 'react'
 import { createRoot } from 'react-dom/client'
 import { afterEach, expect, it, vi } from 'vitest'
-import type { Backend, Balancer, Cluster } from '../../api/types'
+import type { Backend, Balancer, Cluster, Node } from '../../api/types'
 import BalancerScreen from './Balancer'
 import { eventually } from '../../testkit'
 
@@ -22,13 +22,13 @@ const backend = (name: string, change: Partial<Backend> = {}): Backend => ({
 })
 
 /** Opens the screen for a role, and answers with it and with what it asked for. */
-async function open(role: string, balancer: Partial<Balancer>) {
+async function open(role: string, balancer: Partial<Balancer>, nodes: Partial<Node>[] = []) {
   const asked: string[] = []
   vi.stubGlobal('fetch', (input: string) => {
     const path = input.replace(/^.*\/v1\//, '')
     asked.push(path)
     const coverage = { nodes: 1, of: 1, missing: [] }
-    return Promise.resolve(Response.json(path === 'balancer' ? { nodes: [], views: [], queued: 0, refused: {}, coverage, ...balancer } : { items: [], count: 0, coverage }))
+    return Promise.resolve(Response.json(path === 'balancer' ? { nodes: [], views: [], queued: 0, refused: {}, coverage, ...balancer } : { items: path === 'nodes' ? nodes : [], count: 0, coverage }))
   })
   ends.push(() => vi.unstubAllGlobals())
   const box = document.createElement('div')
@@ -49,7 +49,7 @@ it('says why a node gets less, what was refused and who does not answer', async 
     queued: 2, refused: { busy: 7 }, coverage: { nodes: 2, of: 3, missing: ['c'] },
   })
   const row = box.querySelector('[data-backend="b"]')
-  expect(row?.nextElementSibling?.textContent).toBe('<b>bold</b> word')
+  expect(row?.nextElementSibling?.querySelector('details')?.textContent).toBe('Details<b>bold</b> word')
   expect(row?.textContent).toContain('Draining')
   expect(box.textContent).toContain('c is not responding')
   expect(box.textContent).toContain('2 requests are queued')
@@ -68,4 +68,11 @@ it('shows requests to operators alone, and asks for them for nobody else', async
 it('says that there are no nodes', async () => {
   const { box } = await open('viewer', {})
   expect(box.textContent).toContain('No nodes found')
+})
+
+it('calls an idle node drained, as its banner does', async () => {
+  const node = { id: 'b', name: 'b', state: 'up', started: at, rotation: 'draining', drained: true, in_flight: 0, work: { count: 0, items: [] } } as Partial<Node>
+  const { box } = await open('viewer', { nodes: [backend('b', { state: 'draining', why: 'an administrator drained it' })] }, [node])
+  await eventually(() => act(async () => expect(box.querySelector('[data-backend="b"]')?.textContent).toContain('Drained')))
+  expect(box.querySelector('.reason')).toBeNull()
 })

@@ -70,7 +70,7 @@ export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | und
       {clusters.length > 0 && <Tabs label={t('home.title')} now={showsAlerts ? 'alerts' : 'clusters'} tabs={[['clusters', t('home.title')], ['alerts', t('home.alertsN', { n: alerts.length })]]} onTab={(next) => replace(href([], { tab: next === 'alerts' ? next : undefined }))} />}
       {showsAlerts ? <HomeAlerts rows={alerts} /> : (
         <DataTable
-          name="clusters" rowHeight={80} label={t('home.title')} rows={sorted} columns={fitted} id={id} text={text} open={(row) => href(['c', row.id])}
+          name="clusters" rowHeight={92} label={t('home.title')} rows={sorted} columns={fitted} id={id} text={text} open={(row) => href(['c', row.id])}
           selected={(rows) => <><Export rows={rows} /><Button variant="default" component="a" href={href(['rollouts', 'new'], { clusters: rows.map(id).join('\n') })}>{t('rollout.newUpgrade')}</Button></>}
           empty={<Blank title={t('home.empty')}><p className="quiet">{t('home.empty.help')}</p><div className="row wrap" style={{ justifyContent: 'center' }}>{add}{setUp}<Button variant="default" component="a" href={href(['add'], { by: 'network' })}>{t('add.by.network')}</Button><Button variant="default" component="a" href={href(['add'], { by: 'file' })}>{t('prefs.import')}</Button></div></Blank>}
         />

@@ -1,6 +1,6 @@
 // A cluster's to-do items, in the cells of its row.
 import type { ReactNode } from 'react'
-import { type ClusterTodo, countText, countTodo, type TodoCount, useTodo, useWaitingRollouts } from '../../api/todo'
+import { type ClusterTodo, countText, countTodo, openItems, type TodoCount, useTodo, useWaitingRollouts } from '../../api/todo'
 import type { Cluster } from '../../api/types'
 import { todoAt } from '../../shared/router/behind'
 import { rolloutsOf, rolloutTitle, titleOf } from '../../shared/todo/describe'
@@ -10,7 +10,7 @@ function useOpenItems(cluster: Cluster): { todo: ClusterTodo; count: TodoCount; 
   const todo = useTodo(cluster)
   const waiting = useWaitingRollouts()
   const rollouts = rolloutsOf(waiting.rollouts, cluster.id)
-  return { todo, count: countTodo([todo], { ...waiting, rollouts }), titles: [...rollouts.map(rolloutTitle), ...todo.items.slice(0, 10).map(titleOf)] }
+  return { todo, count: countTodo([todo], { ...waiting, rollouts }), titles: [...rollouts.map(rolloutTitle), ...openItems(todo).slice(0, 10).map(titleOf)] }
 }
 
 export function TodoCell({ cluster }: { cluster: Cluster }): ReactNode {
@@ -28,5 +28,11 @@ export function TodoCell({ cluster }: { cluster: Cluster }): ReactNode {
 export function WithoutFindings({ cluster }: { cluster: Cluster }): ReactNode {
   const { count, titles } = useOpenItems(cluster)
   if (count.n === 0) return <span className="quiet">{t(count.exact ? 'overview.clear' : 'overview.healthy')}</span>
-  return <ul className="findings" data-compact>{titles.slice(0, 3).map((title, i) => <li key={i}><a className="cut" tabIndex={-1} href={todoAt(cluster.id)} title={title}>{title}</a></li>)}</ul>
+  const shown = titles.slice(0, 2)
+  return (
+    <ul className="findings" data-compact>
+      {shown.map((title, i) => <li key={i}><a tabIndex={-1} href={todoAt(cluster.id)} title={title}>{title}</a></li>)}
+      {count.n > shown.length && <li className="small quiet"><a tabIndex={-1} href={todoAt(cluster.id)}>{t('health.more', { n: count.n - shown.length })}</a></li>}
+    </ul>
+  )
 }

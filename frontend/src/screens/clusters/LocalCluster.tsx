@@ -1,11 +1,12 @@
 // The cluster that the app runs on this computer: create, open, stop, restart and reset it.
 import { Button, Menu } from '@mantine/core'
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { ChevronDown } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
 import { call } from '../../api/http'
 import { confirmed } from '../../api/role'
 import type { Cluster, LocalCluster as Local, StartLocal } from '../../api/types'
+import { localKey, useLocal } from '../../shared/demo/local'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { go, href } from '../../shared/router/router'
 import { Original } from '../../shared/ui/Cause'
@@ -13,7 +14,6 @@ import { Confirm } from '../../shared/ui/Confirm'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
 
-const queryKey = ['local']
 const routes = { demo: 'start', start: 'start', stop: 'stop', restart: 'restart', reset: 'reset' } as const
 type Action = keyof typeof routes
 
@@ -23,7 +23,7 @@ function useChange(cluster: Cluster | undefined) {
     mutationFn: (action: Action) => call<Local>('local/' + routes[action], {
       method: 'POST', body: { demo: action === 'demo' } satisfies StartLocal, headers: cluster && action === 'reset' ? confirmed(cluster) : {},
     }),
-    onSettled: () => Promise.all([queries.invalidateQueries({ queryKey }), queries.invalidateQueries({ queryKey: ['clusters'] })]),
+    onSettled: () => Promise.all([queries.invalidateQueries({ queryKey: localKey }), queries.invalidateQueries({ queryKey: ['clusters'] })]),
   })
 }
 
@@ -44,7 +44,7 @@ const statusOf = ({ local, pending }: Controls): string => (pending ? t(`local.p
 
 /** Returns a column with the menu of the local cluster's row. `panel` has its errors, and offers to start it while it has no row. */
 export function useLocalCluster(clusters: Cluster[]): { columns: ShownColumn<Cluster>[]; panel: ReactNode } {
-  const state = useQuery({ queryKey, queryFn: ({ signal }) => call<Local>('local', { signal }), refetchInterval: 5_000 })
+  const state = useLocal()
   const local = state.data
   const cluster = clusters.find((one) => one.id === local?.cluster)
   const change = useChange(cluster)

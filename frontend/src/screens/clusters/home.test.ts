@@ -16,10 +16,10 @@ const status = (problems: number, level: boolean): NonNullable<Cluster['status']
   },
 })
 
-it('counts what is wrong, with the clusters behind it', () => {
+it('counts only clusters in the summary', () => {
   const all = [cluster('a', { status: status(2, true) }), cluster('b', { state: 'down', status: status(3, false) }), cluster('c', { state: 'unknown', signed_in_as: '' })]
   const found = Object.fromEntries(chips(all).map((one) => [one.name, [one.n, one.rows.map((row) => row.id).join()]]))
-  expect(found).toEqual({ down: [1, 'b'], unknown: [1, 'c'], critical: [1, 'a'], warning: [0, ''], problems: [3, 'a'], partners: [0, ''], level: [1, 'b'], drift: [0, ''], signedOut: [1, 'c'], ok: [0, ''] })
+  expect(found).toEqual({ down: [1, 'b'], unknown: [1, 'c'], critical: [1, 'a'], warning: [0, ''], partners: [0, ''], level: [1, 'b'], drift: [0, ''], signedOut: [1, 'c'], ok: [0, ''] })
 })
 
 it('counts partners that are down as problems, and names them', () => {

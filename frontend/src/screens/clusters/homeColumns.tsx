@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react'
 import { sees } from '../../api/role'
 import type { Cluster, FiguresRange, Status } from '../../api/types'
+import { StartButton } from '../../shared/demo/local'
 import { FindingList } from '../../shared/health/FindingList'
 import { ClusterHealthMark } from '../../shared/health/HealthMark'
 import type { ShownColumn } from '../../shared/list/DataTable'
@@ -81,7 +82,7 @@ function Name({ row }: { row: Cluster }) {
         {row.protected && <span className="tag" style={{ color: 'var(--sb-down)' }}>{t('add.protected')}</span>}
         {row.environment && <span className="tag">{row.environment}</span>}
       </span>
-      <span className="home-second" title={t('column.version')}>{known(row) && <span className="cut">{versionsOf(row)}</span>}</span>
+      <span className="home-second" title={versionsOf(row)}>{known(row) && <span className="cut">{t('column.version')} {versionsOf(row)}</span>}</span>
     </>
   )
 }
@@ -101,12 +102,12 @@ function State({ row }: { row: Cluster }) {
 /** The most severe findings, or why there are none to show. */
 function Findings({ row }: { row: Cluster }) {
   const health = currentHealth(row)
-  if (row.stopped) return ''
+  if (row.stopped) return <StartButton cluster={row} />
   if (row.state !== 'up') return <span className="home-reason" title={whyOf(row)}>{whyOf(row)}</span>
-  if (!row.signed_in_as) return <a tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signIn')}</a>
+  if (!row.signed_in_as) return <a className="home-wrapped" tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signIn')}</a>
   if (!health) return ''
   if (health.findings.length === 0) return <WithoutFindings cluster={row} />
-  return <FindingList compact cluster={row} findings={health.findings} omitted={health.omitted} limit={findingCount(row) === 3 ? 3 : 2} />
+  return <FindingList compact cluster={row} findings={health.findings} omitted={health.omitted} limit={2} />
 }
 
 /** The revision, and whether all nodes are at it. */

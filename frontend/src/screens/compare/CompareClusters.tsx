@@ -7,13 +7,14 @@ import { type ReactNode, useMemo, useState } from 'react'
 import * as api from '../../api/operations'
 import { useKinds } from '../../api/queries'
 import { may } from '../../api/role'
-import type { Cluster, Kind, State } from '../../api/types'
+import type { Cluster, IntegrationSummary, Kind, State } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import { SourceChanges } from '../../shared/changes/SourceChanges'
 import { fieldsOfKind } from '../../shared/form/model'
 import { pointerTitle, useFields } from '../../shared/form/titles'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { FilterBar } from '../../shared/list/FilterBar'
+import { useIntegrationsOf } from '../../shared/promotion/integrations'
 import { go, href, replace, type Route } from '../../shared/router/router'
 import { definitionLabel, kindName } from '../../shared/ui/kinds'
 import { problemText } from '../../shared/ui/notice'
@@ -21,7 +22,7 @@ import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
-import { compareStates, type Is, type Row } from './compare'
+import { compareStates, type Is, type Row, withIntegrations } from './compare'
 import { outcomeOf, type Outcomes, selectionOf, useOutcomes } from './outcome'
 
 interface Side {
@@ -109,15 +110,19 @@ type StatesProps = BothProps & { left: State; right: State }
 
 /** The schemas tell which fields are secrets. */
 function WithKinds(props: StatesProps) {
-  return <Shown of={useKinds(props.a.cluster.id)}>{(schemas) => <Compared {...props} schemas={schemas} />}</Shown>
+  const schemas = useKinds(props.a.cluster.id)
+  const integrations = useIntegrationsOf(props.a.cluster.id)
+  if (!integrations.isFetched) return <Loading />
+  return <Shown of={schemas}>{(all) => <Compared {...props} schemas={all} integrations={integrations.data} />}</Shown>
 }
 
 const kinds: Is[] = ['differs', 'onlyA', 'onlyB', 'same']
 const states: Record<Is, string> = { differs: 'unknown', onlyA: 'up', onlyB: 'down', same: '' }
 
-function Compared({ a, b, left, right, schemas, only, to }: StatesProps & { schemas: Kind[] }) {
+function Compared({ a, b, left, right, schemas, integrations, only, to }: StatesProps & { schemas: Kind[]; integrations: IntegrationSummary[] | undefined }) {
   const oneCluster = a.cluster.id === b.cluster.id
-  const rows = useMemo(() => compareStates(left.definitions, right.definitions, new Map(schemas.map((kind) => [kind.name, fieldsOfKind(kind)])), oneCluster), [left, right, schemas, oneCluster])
+  const definitions = useMemo(() => compareStates(left.definitions, right.definitions, new Map(schemas.map((kind) => [kind.name, fieldsOfKind(kind)])), oneCluster), [left, right, schemas, oneCluster])
+  const rows = useMemo(() => withIntegrations(definitions, integrations ?? []), [definitions, integrations])
   const [is, setIs] = useState<Is | 'drift' | 'all'>('drift')
   const writes = may(b.cluster, 'developer') && b.revision === undefined
   const { data: outcomes, error } = useOutcomes(a.cluster.id, left.revision, b.cluster.id, right.revision, writes && !oneCluster)
@@ -128,7 +133,7 @@ function Compared({ a, b, left, right, schemas, only, to }: StatesProps & { sche
   const shown = useMemo(() => rows.filter((row) => is === 'all' || (is === 'drift' ? row.is !== 'same' || row.key === only : row.is === is)), [rows, is, only])
   const columns = useMemo(() => columnsOf(rows, names.a, names.b, outcomes), [rows, names.a, names.b, outcomes])
   const count = (what: Is) => rows.filter((row) => row.is === what).length
-  const detail = rows.find((row) => row.key === only)
+  const detail = [...rows, ...definitions].find((row) => row.key === only)
   return (
     <>
       <div className="row wrap" style={{ marginBottom: 'var(--sb-2)' }}>
@@ -143,7 +148,7 @@ function Compared({ a, b, left, right, schemas, only, to }: StatesProps & { sche
       </div>
       {detail && <Detail row={detail} a={a.cluster} b={b.cluster} onClose={() => replace(to(undefined))} onCopy={writes ? () => copy([detail]) : undefined} />}
       <DataTable
-        name="drift" label={t('drift.title')} rows={shown} columns={columns} id={(row) => row.key} text={(row) => row.key} open={(row) => to(row.key)}
+        name="drift" label={t('drift.title')} rows={shown} columns={columns} id={(row) => row.key} text={(row) => [row, ...row.parts ?? []].map((one) => one.key).join(' ')} open={(row) => to(row.key)}
         empty={<Blank title={is === 'drift' ? t('drift.level', names) : t('list.nothing')}>{is === 'drift' && <p className="quiet">{t('drift.level.help', { n: number(rows.length) })}</p>}</Blank>}
         {...(writes && { selected: (picked: Row[]) => picked.length > 0 && <><Button onClick={() => copy(picked)}>{t('drift.copy', { n: picked.length, name: names.b })}</Button><Button variant="default" component="a" href={rollOut(picked)}>{t('rollout.start')}</Button></> })}
       />
@@ -176,9 +181,8 @@ interface DetailProps {
 }
 
 function Detail({ row, a, b, onClose, onCopy }: DetailProps) {
-  const fields = row.diff.filter((one) => row.kind !== 'service' || one.pointer !== '/hash')
-  const schema = useFields(a.id, row.kind)
-  const link = (cluster: Cluster): ReactNode => <a href={href(['c', cluster.id, 'd', row.kind, row.name])}>{t('drift.open', { name: cluster.name })}</a>
+  const path = row.parts ? ['integrations', row.name] : ['d', row.kind, row.name]
+  const link = (cluster: Cluster): ReactNode => <a href={href(['c', cluster.id, ...path])}>{t('drift.open', { name: cluster.name })}</a>
   return (
     <section className="box drift-detail" aria-label={definitionLabel(row)}>
       <div className="row wrap">
@@ -188,8 +192,20 @@ function Detail({ row, a, b, onClose, onCopy }: DetailProps) {
         <button type="button" className="link" aria-label={t('action.close')} onClick={onClose}>✕</button>
       </div>
       {row.secrets > 0 && <p className="quiet small">{t('drift.sealed.help', { n: row.secrets })}</p>}
+      {row.parts
+        ? row.parts.filter((part) => part.is !== 'same').map((part) => <div key={part.key}><p><strong>{definitionLabel(part)}</strong></p><Differences row={part} a={a} b={b} /></div>)
+        : <Differences row={row} a={a} b={b} />}
+    </section>
+  )
+}
+
+function Differences({ row, a, b }: Pick<DetailProps, 'row' | 'a' | 'b'>): ReactNode {
+  const fields = row.diff.filter((one) => row.kind !== 'service' || one.pointer !== '/hash')
+  const schema = useFields(a.id, row.kind)
+  return (
+    <>
       {row.kind === 'variable' && row.is === 'same' && a.id !== b.id ? <p className="quiet">{t('drift.variable')}</p> : (fields.length > 0 || row.is === 'same') && <DiffTable changes={fields} fields={row.is === 'differs' ? schema : []} title={(pointer) => pointerTitle(schema, pointer)} heads={[b.name, a.name]} />}
       <SourceChanges cluster={b.id} codeFrom={a.id} changes={[row]} />
-    </section>
+    </>
   )
 }

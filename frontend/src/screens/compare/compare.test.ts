@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
-import type { Definition } from '../../api/types'
+import type { Definition, IntegrationSummary } from '../../api/types'
 import { fieldsOf } from '../../shared/form/model'
 import { within } from '../../testkit'
-import { compareStates } from './compare'
+import { compareStates, withIntegrations } from './compare'
+import { selectionOf } from './outcome'
 
 const one = (name: string, spec: unknown, kind = 'outgoing'): Definition => ({ id: kind + name, kind, name, version: 1, revision: 1, spec, updated: '2026-01-01T00:00:00Z' })
 const sealed = (text: string) => ({ ref: 'sealed:o1.' + text })
@@ -32,4 +33,14 @@ it('reports a binding to another variable', () => {
 it('compares 5,000 definitions without a noticeable delay', () => {
   const many = (x: string) => Array.from({ length: 5000 }, (_, i) => one(`n${i}`, { url: `http://${x}/${i}`, password: sealed(x) }))
   expect(within(5000, () => compareStates(many('a'), many('b'), fields)).length).toBe(5000)
+})
+
+it('lists an integration as one row, which promotes all its parts', () => {
+  const service = one('stock.load', { package: 'stock' }, 'service')
+  const a = [service, one('stock', { path: '/new' }, 'channel'), one('db', {})]
+  const integrations = ['stock', 'later'].map((name) => ({ name, service: `${name}.load`, sources: [{ definition: `channel/${name}` }] }) as IntegrationSummary)
+  const against = (b: Definition[]) => withIntegrations(compareStates(a, b, fields), integrations)
+  expect(against([service, one('stock', { path: '/old' }, 'channel')]).map((row) => [row.kind, row.name, row.is])).toEqual([['integration', 'stock', 'differs'], ['outgoing', 'db', 'onlyA']])
+  expect([[], a].map((b) => against(b).find((row) => row.parts)?.is)).toEqual(['onlyA', 'same'])
+  expect(selectionOf(against([]).filter((row) => row.parts), undefined)).toBe('package/stock\nchannel/stock')
 })

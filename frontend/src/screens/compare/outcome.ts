@@ -37,7 +37,7 @@ const skippedActions: Record<string, string> = { source_changed: 'copy', both_ch
 const actionOf = (item: MergeItem) => (item.answer === 'skip' ? skippedActions[item.cause] : item.action)
 
 export function outcomeOf(row: Row, outcomes: Outcomes): string {
-  const items = [row.key, packageOf(row) ?? ''].flatMap((key) => outcomes.get(key) ?? [])
+  const items = (row.parts ?? [row]).flatMap((part) => [part.key, packageOf(part) ?? '']).flatMap((key) => outcomes.get(key) ?? [])
   if (items.some((one) => actionOf(one) === 'conflict')) return t('review.conflict')
   const copied = items.find((one) => actionOf(one) === 'copy')
   if (!copied) return row.b && row.is !== 'same' ? t('review.keep') : ''
@@ -46,7 +46,8 @@ export function outcomeOf(row: Row, outcomes: Outcomes): string {
 
 /** The keys that promote some rows. An old name stands for its rename, and a deleted service for its package. */
 export function selectionOf(rows: Row[], outcomes: Outcomes | undefined): string {
-  const keys = rows.map((row) => {
+  // The package of an integration stands for its service.
+  const keys = rows.flatMap((row) => [row, ...row.parts?.slice(1) ?? []]).map((row) => {
     const rename = outcomes?.get(row.key)?.find((one) => one.op === 'rename')
     return row.a ? row.key : rename ? keyOf(rename) : packageOf(row) ?? row.key
   })

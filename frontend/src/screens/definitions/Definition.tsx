@@ -7,7 +7,7 @@ import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
 import { useDefinition, useReferences } from '../../api/queries'
 import { may, sees, writerOf } from '../../api/role'
-import type { Cluster, Definition, Kind } from '../../api/types'
+import type { Cluster, Definition, Kind, Ping } from '../../api/types'
 import { Failure } from '../../shared/health/Failure'
 import { useDeleteWarnings } from '../../shared/form/useWarnings'
 import { Warnings } from '../../shared/changes/Warnings'
@@ -92,12 +92,14 @@ function Gone({ cluster, kind, name }: { cluster: Cluster; kind: Kind; name: str
 function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; definition: Definition }) {
   const [ask, setAsk] = useState<'delete' | 'rename'>()
   const queries = useQueryClient()
-  const ping = useMutation({
+  const version = `${definition.id} ${definition.version}`
+  const ping = useMutation<Ping, Error, string>({
     mutationFn: () => api.ping(cluster.id, { kind: kind.name, name: definition.name }),
     onSettled: () => {
       for (const what of ['connections', 'status']) void queries.invalidateQueries({ queryKey: ['c', cluster.id, what] })
     },
   })
+  const current = ping.variables === version // an earlier result does not describe the saved settings
   const copy = href(['c', cluster.id, 'new', kind.name], { from: definition.name })
   const toOther = href(['compare'], { a: cluster.id, only: `${definition.kind}/${definition.name}` })
   const others = useOwnList()
@@ -106,7 +108,7 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
   const at = [kind.name, definition.name]
   const scope = countedKind(kind.name)
   useActions([
-    ...(pings ? [{ title: t('ping.now'), run: () => ping.mutate(), words: ['ping', definition.name] }] : []),
+    ...(pings ? [{ title: t('ping.now'), run: () => ping.mutate(version), words: ['ping', definition.name] }] : []),
     ...(writes ? [{ title: t('definition.copy'), run: () => go(copy) }] : []),
     ...(others ? [{ title: t('drift.copyThis'), run: () => go(toOther) }] : []),
     ...(writes && !kind.fixed ? [{ title: t('definition.rename'), run: () => setAsk('rename') }] : []),
@@ -127,11 +129,11 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
         ]}
       >
         {scope && sees(cluster, 'support') && <Button variant="default" component="a" href={messagesAt(cluster.id, { [scope]: definition.name })}>{t('messages.button')}</Button>}
-        {pings && <Button variant="default" loading={ping.isPending} onClick={() => ping.mutate()}>{t('ping.now')}</Button>}
+        {pings && <Button variant="default" loading={ping.isPending} onClick={() => ping.mutate(version)}>{t('ping.now')}</Button>}
         <KindActions cluster={cluster} definition={definition} />
       </PageHeader>
-      {ping.isError && <Failed error={ping.error} />}
-      {ping.data && (
+      {current && ping.isError && <Failed error={ping.error} />}
+      {current && ping.data && (
         <div className={'box ' + (ping.data.ok ? '' : 'bad')} role="status">
           {ping.data.ok ? t('ping.ok', { ms: number(ping.data.took_ms, 1) }) : t('ping.failed', { ms: number(ping.data.took_ms, 1) })} <Failure cluster={cluster} of={definition} cause={ping.data.cause} text={ping.data.error} />
         </div>

@@ -73,7 +73,7 @@ export function Editor({ view = 'form', ...subject }: Props) {
             <Button disabled={!dirty || edit.broken === true} onClick={review}>{t('save.review')}</Button>
             {kind.pings && <Button variant="default" loading={test.isPending} disabled={edit.broken === true} onClick={test.run}>{t('objects.test')}</Button>}
             {(dirty || isNew) && <Button variant="default" onClick={discard}>{isNew ? t('action.cancel') : t('action.discard')}</Button>}
-            {dirty && !isNew && <span className="quiet small">{t('save.unsaved')}</span>}
+            {dirty && !isNew && <span className="quiet small foot-note">{t('save.unsaved')}</span>}
           </div>
         )}
       </Draft>
@@ -112,11 +112,11 @@ interface DraftProps extends Subject {
 /** The fields or the text of an edit. */
 export function Draft({ cluster, kind, fields, stored, defaults, view, edit, setEdit, onName, idPrefix, asksSystem, spec, faults, at, warnings, warningsAt, writes, onFaults, onSave, children }: DraftProps) {
   const names = useNames(cluster)
-  const { Beside, offers } = (view === 'form' && aids[kind.name]) || {}
+  const { Beside, below, offers, editors } = (view === 'form' && aids[kind.name]) || {}
   const [search, setSearch] = useState('')
   const searchable = view === 'form' && fields.some((field) => field.advanced)
   const parts: FormContext = {
-    search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, warnings: warningsAt, readOnly: !writes, names, offers, idPrefix,
+    search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, warnings: warningsAt, readOnly: !writes, names, offers, editors, idPrefix,
     variables: { cluster: cluster.id, owner: edit.name.trim() },
     creates: { cluster, owner: edit.name.trim() },
     // A link would leave the dialog, which has no stored draft.
@@ -140,20 +140,22 @@ export function Draft({ cluster, kind, fields, stored, defaults, view, edit, set
     </div>
   )
   const wsdl = soap && writes && <Suspense fallback={null}><WsdlPanel cluster={cluster.id} /></Suspense>
-  const after = { ...shown.form.after, ...(type && { [`/${type.name}`]: <>{name}{shown.form.after?.[`/${type.name}`]}{wsdl}</> }) }
+  const aid = Beside && <Suspense fallback={null}><Beside cluster={cluster} name={stored?.name} onFaults={onFaults} /></Suspense>
+  const listed = editors ? shown.fields.map((field) => (`/${field.name}` in editors ? { ...field, advanced: false } : field)) : shown.fields
+  const after = { ...shown.form.after, ...(below && { [below]: aid }), ...(type && { [`/${type.name}`]: <>{name}{shown.form.after?.[`/${type.name}`]}{wsdl}</> }) }
   const certificate = (input: ReactNode) => <CertificateInput key={edit.version} cluster={cluster.id} name={edit.name.trim()} onName={onName}>{input}</CertificateInput>
   return (
     <FormParts value={{ ...shown.form, after, ...(kind.name === 'certificate' && { inputs: { '/certificate': certificate } }) }}>
-      <div className={view === 'form' ? 'form definition-form' + (Beside ? ' aided' : '') : 'form wide'}>
+      <div className={view === 'form' ? 'form definition-form' + (aid && !below ? ' aided' : '') : 'form wide'}>
         {(name || searchable) && (
           <div className="definition-top" data-floats={type !== undefined || undefined}>
             {!type && name}
             {searchable && <TextInput className="push" type="search" w={200} aria-label={t('form.search')} placeholder={t('form.search')} leftSection={<Search size={14} aria-hidden />} value={search} onChange={(event) => setSearch(event.currentTarget.value)} />}
           </div>
         )}
-        {Beside && <Suspense fallback={null}><Beside cluster={cluster} name={stored?.name} onFaults={onFaults} /></Suspense>}
+        {!below && aid}
         {view === 'form'
-          ? <Fields fields={shown.fields} at={[]} />
+          ? <Fields fields={listed} at={[]} />
           : (
             <div>
               <Suspense fallback={<Loading />}>

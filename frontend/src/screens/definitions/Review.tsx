@@ -20,6 +20,7 @@ import { Failed } from '../../shared/ui/states'
 import { diff, same } from '../../shared/values/diff'
 import { t } from '../../text'
 import { useReadableChanges } from './certificates/summaries'
+import { useOwnDiskWarnings } from './ownDisk'
 import { dryRun, fieldWarnings, specFaults, type Wanted } from './save'
 import { StopsOf } from './Stops'
 import { setWords } from './words'
@@ -57,7 +58,8 @@ export function Review(props: Props) {
   const disables = changes.some((change) => change.pointer === '/enabled' && change.after === false)
   const reconnects = stored?.kind === 'tunnel' && getAt(before, ['enabled']) !== false && !disables
   const faults = refused ? specFaults(refused, true) : []
-  const warnings = plan.data?.warnings ?? []
+  const ownDisk = useOwnDiskWarnings(cluster.id, wanted)
+  const warnings = plan.data ? [...plan.data.warnings ?? [], ...ownDisk] : []
   const atFields = fieldWarnings(plan.data, wanted)
   const close = () => onClose(atFields)
   return (

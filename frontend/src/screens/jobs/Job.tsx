@@ -6,6 +6,7 @@ import type { Cluster, Job } from '../../api/types'
 import { ObjectHealth } from '../../shared/health/HealthMark'
 import { useFindingsOf } from '../../shared/health/useHealth'
 import { NextCalls } from '../../shared/jobs/NextCalls'
+import { ScheduleText } from '../../shared/jobs/words'
 import { useNext } from '../../shared/jobs/queries'
 import { useActions } from '../../shared/router/actions'
 import { href, replace } from '../../shared/router/router'
@@ -67,7 +68,7 @@ function Head({ cluster, job, ask }: { cluster: Cluster; job: Job; ask: Ask }) {
         <>
           <div className="row wrap">
             <span className="quiet">{t('jobs.calls.service')} <a href={href(['c', cluster.id, 'services', job.service])}>{job.service}</a></span>
-            <code>{job.when}</code><span className="quiet">{job.zone}</span>
+            <ScheduleText when={job.when} /><span className="quiet">{job.zone}</span>
             {job.failures > (findings ? 1 : 0) && <span className="bad-text">{t('jobs.failed.row', { n: job.failures })}</span>}
           </div>
           {job.description && <p className="quiet" style={{ margin: 'var(--sb-1) 0 0' }}>{job.description}</p>}

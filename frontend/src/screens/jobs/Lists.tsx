@@ -7,6 +7,7 @@ import { healthText, ObjectHealth } from '../../shared/health/HealthMark'
 import { FindingsComplete } from '../../shared/health/HealthScope'
 import { useFindingsOf } from '../../shared/health/useHealth'
 import { moment } from '../../shared/jobs/when'
+import { ScheduleText, scheduleText } from '../../shared/jobs/words'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { href } from '../../shared/router/router'
 import { Cid } from '../../shared/ui/Cid'
@@ -24,7 +25,7 @@ const jobColumns = (cluster: Cluster, findings: ReadonlyMap<string, Finding[]>, 
   { id: 'next', title: t('jobs.nextCall'), standard: true, width: 88, value: (row) => row.next, show: (row) => (row.next ? <In at={row.next} /> : '–') },
   { id: 'last', title: t('jobs.last'), standard: true, width: 150, value: (row) => row.last?.planned, show: (row) => (row.last ? <span title={row.last.reason}><RunMark state={row.last.state} /> <span className="quiet"><Ago at={row.last.planned} /></span></span> : '–') },
   { id: 'failures', title: t('jobs.failures'), align: 'right', width: 110, value: (row) => row.failures, show: (row) => (row.failures > 0 ? <b className="bad-text">{row.failures}</b> : 0) },
-  { id: 'when', title: t('jobs.rule'), standard: true, width: 120, value: (row) => row.when, show: (row) => <code>{row.when}</code> },
+  { id: 'when', title: t('jobs.rule'), standard: true, least: 200, value: (row) => scheduleText(row.when) ?? row.when, show: (row) => <ScheduleText when={row.when} /> },
   { id: 'zone', title: t('jobs.zone'), width: 130, value: (row) => row.zone },
   { id: 'service', title: t('jobs.service'), least: 120, value: (row) => row.service },
   { id: 'text', title: t('column.doc'), least: 180, value: (row) => row.description },
@@ -39,7 +40,7 @@ export function JobList({ cluster, jobs }: { cluster: Cluster; jobs: readonly Jo
     <div className="filling">
       <DataTable
         name="jobs" label={t('place.jobs')} rows={jobs} columns={columns} id={(row) => row.job} empty={null}
-        text={(row) => [row.job, row.service, row.when, row.zone, row.state, row.description, row.last?.state].join(' ')} open={(row) => href(['c', cluster.id, 'jobs', row.job])}
+        text={(row) => [row.job, row.service, row.when, scheduleText(row.when), row.zone, row.state, row.description, row.last?.state].join(' ')} open={(row) => href(['c', cluster.id, 'jobs', row.job])}
       />
     </div>
   )

@@ -1,7 +1,8 @@
 // The cluster's to-do items. They have no content here, because reading it is audited.
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
-import type { ClusterTodo } from '../../api/todo'
+import { may } from '../../api/role'
+import { type ClusterTodo, openItems } from '../../api/todo'
 import type { Rollout } from '../../api/types'
 import { todoAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
@@ -14,10 +15,10 @@ import { t } from '../../text'
 const shownItems = 5
 
 export default function Decisions({ todo, rollouts }: { todo: ClusterTodo; rollouts: Rollout[] }): ReactNode {
-  const { cluster, items, omitted } = todo
+  const { cluster, omitted } = todo
   const rows = [
     ...rollouts.map((one) => ({ id: one.id, title: rolloutTitle(one), since: one.created, due: undefined, label: t('todo.action.review'), to: href(['rollouts', one.id]) })),
-    ...items.map((one) => ({ id: one.id, title: titleOf(one), since: one.since, due: one.due, label: actionText(one), to: todoAt(cluster.id, one.service ?? one.subject) })),
+    ...openItems(todo).map((one) => ({ id: one.id, title: titleOf(one), since: one.since, due: one.due, label: may(cluster, one.role) ? actionText(one) : t('todo.action.open'), to: todoAt(cluster.id, one.service ?? one.subject) })),
   ]
   const more = rows.length - shownItems + omitted
   return (

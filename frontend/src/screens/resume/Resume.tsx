@@ -5,6 +5,7 @@ import { may } from '../../api/role'
 import { type Cause, CauseCode, type Cluster, type ClusterPause, type PausedItem, type ResumeCluster } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { causeText } from '../../shared/ui/Cause'
+import { CopyWarning } from '../../shared/ui/CopyWarning'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -63,6 +64,7 @@ function ResumeDialog({ cluster, request, items, onClose }: { cluster: Cluster; 
       cluster={cluster} title={keys ? t('resume.named', { name: keys.join(', ') }) : t('resume.all')} action={t('resume.action')} busy={resume.isPending}
       aside={<CopyCommand cluster={cluster} words={['resume', ...keys ?? ['--all']]} />} onConfirm={() => resume.mutate(request, { onSuccess: onClose })} onClose={onClose}
     >
+      <CopyWarning cluster={cluster} />
       <p>{t('resume.warn')}</p>
       {messages > 0 && <p><strong>{t('resume.delivers', { n: messages })}</strong></p>}
       {needs.length > 0 && <p>{t('resume.needs', { names: needs.join(', ') })}</p>}

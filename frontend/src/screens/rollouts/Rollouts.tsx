@@ -16,6 +16,7 @@ import { ReviewCopy, ReviewPromotion } from './ReviewPromotion'
 import { ReviewRevert } from './ReviewRevert'
 import { RolloutPage } from './RolloutPage'
 import { useRuns } from './runs'
+import { scopeOf } from './scope'
 import { summaryOf, toneOf } from './summary'
 
 export default function Rollouts({ clusters, route }: { clusters: Cluster[]; route: Route }) {
@@ -61,14 +62,14 @@ function RolloutList({ rollouts }: { rollouts: Rollout[] }) {
         <Button variant="default" component="a" href={href(['rollouts', 'new'])}>{t('rollout.newUpgrade')}</Button>
         {rollouts.length > 0 && promote}
       </PageHeader>
-      <PlainList rows={rollouts} text={(one) => one.name} empty={<Blank icon={Layers} title={t('rollout.empty')} help={t('rollout.empty.help')}>{promote}</Blank>}>
+      <PlainList rows={rollouts} text={(one) => `${one.name} ${scopeOf(one)}`} empty={<Blank icon={Layers} title={t('rollout.empty')} help={t('rollout.empty.help')}>{promote}</Blank>}>
         {(found) => (
           <SortedTable rows={found} columns={columnsOf(runs)}>
             {(sorted) => sorted.map((one) => {
               const summary = summaryOf(one, runs.has(one.id))
               return (
                 <tr key={one.id}>
-                  <td><a href={href(['rollouts', one.id])}>{one.name}</a></td>
+                  <td><a href={href(['rollouts', one.id])}>{one.name}</a><div className="small quiet">{scopeOf(one)}</div></td>
                   <td>{kindOf(one)}</td>
                   <td><StatusBadge tone={toneOf(summary)} label={t(`rollout.summary.${summary}`)} /></td>
                   <td>{t('home.nodesOf', { n: completedOf(one), of: one.targets.length })}</td>

@@ -1,5 +1,6 @@
 // The fields that only one action has.
 import { Autocomplete, Button, Checkbox, FileButton, PasswordInput, Radio, Select, TextInput } from '@mantine/core'
+import { useEffect, useRef } from 'react'
 import { useNodes } from '../../api/queries'
 import type { Cluster } from '../../api/types'
 import { bytes, t } from '../../text'
@@ -43,15 +44,19 @@ function FailedNode({ plan, change, cluster }: FieldsProps & { cluster: Cluster 
   return <Autocomplete label={t('setup.failed')} description={t('setup.failed.help')} data={failed} value={plan.replaces} onChange={(replaces) => change({ replaces })} />
 }
 
-/** Uses the page's own file input, which can read a backup of any size in slices. */
-export function RestoreFields({ plan, change }: FieldsProps) {
+/** Uses the page's own file input, which can read a backup of any size in slices. `rejected` refers to the passphrase. */
+export function RestoreFields({ plan, change, rejected }: FieldsProps & { rejected: boolean }) {
+  const passphrase = useRef<HTMLInputElement>(null)
+  useEffect(() => {
+    if (rejected) passphrase.current?.focus()
+  }, [rejected])
   return (
     <>
       <div className="row">
         <FileButton accept=".sbx" inputProps={{ 'aria-label': t('backup.pick') }} onChange={(file) => { if (file) change({ file }) }}>{(open) => <Button variant="default" {...open}>{t('backup.pick')}</Button>}</FileButton>
         {plan.file && <span className="cut">{plan.file.name} <span className="quiet">{bytes(plan.file.size)}</span></span>}
       </div>
-      <PasswordInput label={t('backup.passphrase')} autoComplete="off" value={plan.passphrase} onChange={(event) => change({ passphrase: event.currentTarget.value })} />
+      <PasswordInput ref={passphrase} label={t('backup.passphrase')} error={rejected && t('setup.passphrase.wrong')} autoComplete="off" value={plan.passphrase} onChange={(event) => change({ passphrase: event.currentTarget.value })} />
       <div className="quiet small">{t('resume.access')}</div>
       <Checkbox label={t('setup.paused')} description={t('setup.paused.help')} checked={plan.paused} onChange={(event) => change({ paused: event.currentTarget.checked })} />
       {plan.paused && (

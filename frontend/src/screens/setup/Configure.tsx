@@ -1,6 +1,7 @@
 // The second step: what the host becomes. It stays mounted during the setup, so a failure loses no input.
 import { Button, Loader, Progress, Radio } from '@mantine/core'
 import { useState } from 'react'
+import { problemOf } from '../../api/http'
 import { may } from '../../api/role'
 import type { Cluster, SetupHost } from '../../api/types'
 import { CopyCommand, ShellLine } from '../../shared/ui/CopyCommand'
@@ -35,6 +36,7 @@ export function Configure({ link, host, clusters, via, preset, onBack, onAnother
   const typed = useTypedName(plan.action === 'replace' ? joinable.find((one) => one.id === plan.cluster) : undefined)
   if (setUp.data) return <Result done={setUp.data} restored={plan.action === 'restore'} clusters={clusters} onAnother={(cluster) => onAnother(cluster, plan.settings.upgrade_keys ?? '')} />
   const fields = { plan, host, change: (change: Partial<Plan>) => setPlan({ ...plan, ...change }) }
+  const wrongPassphrase = setUp.isError && problemOf(setUp.error).errors?.[0]?.pointer === '/setup/passphrase'
   const ready = isComplete(plan, host) && typed.right
   return (
     <form className="form" onSubmit={(event) => { event.preventDefault(); if (ready && !setUp.isPending) setUp.mutate(plan) }}>
@@ -45,12 +47,12 @@ export function Configure({ link, host, clusters, via, preset, onBack, onAnother
         </Radio.Group>
         {plan.action === 'init' && <InitFields {...fields} />}
         {joins(plan) && <JoinFields {...fields} clusters={joinable} forwarded={!!via} />}
-        {plan.action === 'restore' && <RestoreFields {...fields} />}
+        {plan.action === 'restore' && <RestoreFields {...fields} rejected={wrongPassphrase && setUp.variables.passphrase === plan.passphrase && setUp.variables.file === plan.file} />}
         <HostFields {...fields} />
         <TypedName of={typed} />
       </fieldset>
       {host.root_command && needsRoot(settingsOf(plan, host)) && <div className="box warn" style={{ margin: 0 }}><p>{t('setup.root.later')}</p><ShellLine line={host.root_command} /></div>}
-      {setUp.isError && <div ref={reveal}><Failed error={setUp.error} reword={withSettingLabels} /></div>}
+      {setUp.isError && !wrongPassphrase && <div ref={reveal}><Failed error={setUp.error} reword={withSettingLabels} /></div>}
       {setUp.isPending && <Running link={link} forwarded={!!via} plan={plan} uploaded={uploaded} />}
       <div className="row">
         <Button type="submit" loading={setUp.isPending} disabled={!ready}>{t(`setup.go.${plan.action}`)}</Button>

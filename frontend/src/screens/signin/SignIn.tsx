@@ -1,7 +1,7 @@
 // Signing in to one cluster: by account, by token, or as its first administrator.
 import { Button, PasswordInput, Tabs, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { type FormEvent, type ReactNode, useState } from 'react'
+import { type FormEvent, type ReactNode, useEffect, useState } from 'react'
 import { call, problemOf } from '../../api/http'
 import type { Cluster, SignedOut } from '../../api/types'
 import { go, href, parseHash } from '../../shared/router/router'
@@ -9,8 +9,10 @@ import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed } from '../../shared/ui/states'
 import { t } from '../../text'
+import { LocalAdmin } from './LocalAdmin'
 import { Providers } from './Providers'
 import { useSecondStep } from './SecondStep'
+import { isUnclaimed, setUnclaimed } from './unclaimed'
 
 /** Whether the screen stands at its own address, not in place of another that needs a sign-in. */
 const atOwnPlace = () => parseHash(location.hash).path[2] === 'sign-in'
@@ -18,12 +20,19 @@ const atOwnPlace = () => parseHash(location.hash).path[2] === 'sign-in'
 export function SignIn({ cluster, code }: { cluster: Cluster; code: string }) {
   const { values, input, act, leave } = useSignIn(cluster, code)
   const differs = values.again !== '' && values.again !== values.password
-  const [tab, setTab] = useState(code ? 'claim' : 'account')
+  const [tab, setTab] = useState(() => (code || isUnclaimed(cluster.id) ? 'claim' : 'account'))
+  useEffect(() => {
+    if (code) setUnclaimed(cluster.id, true)
+  }, [cluster.id, code])
   const claimed = isClaimed(act.error, act.variables?.path)
   const fault = act.isError && !claimed && <Failed error={act.error} />
   const second = useSecondStep(act.error, values.account, act.isSuccess)
   const claim = () => act.mutate({ path: 'claim', body: { code: values.code, name: values.name, password: values.password } }, {
-    onError: (error) => { if (isClaimed(error, 'claim')) setTab('account') },
+    onError: (error) => {
+      if (!isClaimed(error, 'claim')) return
+      setUnclaimed(cluster.id, false)
+      setTab('account')
+    },
   })
   return (
     <div className="page" style={{ maxWidth: 520, margin: '0 auto', width: '100%' }}>
@@ -32,6 +41,7 @@ export function SignIn({ cluster, code }: { cluster: Cluster; code: string }) {
         <div className="box row"><span className="grow">{t('signIn.is', { account: cluster.signed_in_as, role: cluster.role ?? '' })}</span><Button variant="default" loading={leave.isPending} onClick={() => leave.mutate()}>{t('signIn.out')}</Button></div>
       )}
       {leave.isError && <Failed error={leave.error} />}
+      <LocalAdmin cluster={cluster} onSignedIn={() => { if (atOwnPlace()) go(href(['c', cluster.id])) }} />
       <Providers cluster={cluster} />
       <Tabs value={tab} keepMounted={false} onChange={(next) => { act.reset(); setTab(next ?? 'account') }}>
         <Tabs.List mb="md">
@@ -81,6 +91,7 @@ function useSignIn(cluster: Cluster, code: string) {
     mutationFn: ({ path: to, body }: { path: string; body: Record<string, string> }) => call(path + to, { method: 'POST', body }),
     onSuccess: async () => {
       setValues({ ...values, password: '', token: '', again: '' })
+      setUnclaimed(cluster.id, false)
       await queries.invalidateQueries({ queryKey: ['clusters'] })
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       // Who was asked in the middle of something goes on there; unsaved edits are kept.

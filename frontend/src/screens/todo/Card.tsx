@@ -2,7 +2,7 @@
 import { Button } from '@mantine/core'
 import type { ComponentType, ReactNode } from 'react'
 import { may, sees } from '../../api/role'
-import type { ClusterTodo } from '../../api/todo'
+import { type ClusterTodo, isIntendedPause } from '../../api/todo'
 import type { Rollout, TodoItem } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { Age } from '../../shared/todo/Age'
@@ -30,7 +30,7 @@ export function ItemCard({ todo: { cluster, current }, item, start }: { todo: Cl
         <a className="todo-cluster" href={href(['c', cluster.id])}><ClusterTile cluster={cluster} />{cluster.name}</a>
         <Age since={item.since} due={item.due} />
       </div>
-      <p className="quiet">{helpOf(item)}</p>
+      <p className="quiet">{isIntendedPause(cluster, item) ? t('resume.copy.item', { name: cluster.copy_of ?? '' }) : helpOf(item)}</p>
       {!current && <p className="warn-text">{t('todo.outdated')}</p>}
       {current && sees(cluster, 'support') && <Body cluster={cluster} item={item} start={start} acts={may(cluster, 'operator')} />}
       {current && !may(cluster, item.role) && <p className="small quiet">{sees(cluster, item.role) ? t('todo.readOnly') : t('role.needs', { role: item.role })}</p>}

@@ -4,6 +4,7 @@ import type { ReactNode } from 'react'
 import { clusterHealth } from '../../api/findings'
 import type { ClusterTodo } from '../../api/todo'
 import type { Finding } from '../../api/types'
+import { StartButton } from '../../shared/demo/local'
 import { FindingList } from '../../shared/health/FindingList'
 import { href } from '../../shared/router/router'
 import { Unknown } from '../../shared/todo/Unknown'
@@ -35,6 +36,7 @@ function Gap({ todo }: { todo: ClusterTodo }): ReactNode {
         {findings.length > 0 && cluster.state !== 'up' && <div className="small quiet">{t('overview.lastKnown')}: <Ago at={cluster.status?.at} /></div>}
         {findings.length > 0 && <FindingList cluster={cluster} findings={findings} />}
       </div>
+      {coverage === 'stopped' && <StartButton cluster={cluster} />}
       <Button variant="default" component="a" href={href(['c', cluster.id])}>{t(coverage === 'signedOut' ? 'signIn.title' : 'todo.action.open')}<span className="sr"> {cluster.name}</span></Button>
     </li>
   )

@@ -2,6 +2,7 @@
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { may } from '../../api/role'
+import { isIntendedPause } from '../../api/todo'
 import { href } from '../../shared/router/router'
 import { Explained } from '../../shared/ui/Cause'
 import { t } from '../../text'
@@ -10,6 +11,7 @@ import { RunActions } from './Runs'
 
 export function Paused(props: ItemProps): ReactNode {
   const { cluster, item: { reason, subject, cause, detail, role }, start } = props
+  const primary = !isIntendedPause(cluster, props.item)
   if (reason === 'runs') return <RunActions {...props} all={['resume']} />
   if (reason !== 'cluster' && reason !== 'job' && reason !== 'backup') return <Other {...props} />
   return (
@@ -17,8 +19,8 @@ export function Paused(props: ItemProps): ReactNode {
       <Explained cause={cause} text={detail} />
       <div className="row wrap end">
         {reason === 'job' && <LinkButton to={href(['c', cluster.id, 'jobs', subject])}>{t('health.open.job')}</LinkButton>}
-        {reason === 'cluster' && <LinkButton primary to={href(['c', cluster.id, 'resume'])}>{t('resume.title')}</LinkButton>}
-        {reason !== 'cluster' && may(cluster, role) && <Button onClick={() => start({ type: reason, cluster, name: subject })}>{t('todo.action.resume')}</Button>}
+        {reason === 'cluster' && <LinkButton primary={primary} to={href(['c', cluster.id, 'resume'])}>{t('resume.title')}</LinkButton>}
+        {reason !== 'cluster' && may(cluster, role) && <Button variant={primary ? 'filled' : 'default'} onClick={() => start({ type: reason, cluster, name: subject })}>{t('todo.action.resume')}</Button>}
       </div>
     </>
   )

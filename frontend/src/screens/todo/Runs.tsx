@@ -3,6 +3,7 @@ import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { useServices } from '../../api/queries'
 import { may } from '../../api/role'
+import { isIntendedPause } from '../../api/todo'
 import type { TodoRun } from '../../api/types'
 import { fixAt } from '../../shared/messages/fix'
 import { runAt } from '../../shared/router/behind'
@@ -71,7 +72,7 @@ export function RunActions({ each = [], all = [], children, ...props }: ItemProp
   return (
     <>
       <Entries total={count}>{runs.map(entry)}</Entries>
-      <div className="row wrap end"><Verbs {...props} runs={runs} verbs={all} primary={!children} />{children}</div>
+      <div className="row wrap end"><Verbs {...props} runs={runs} verbs={all} primary={!children && !isIntendedPause(props.cluster, props.item)} />{children}</div>
     </>
   )
 }

@@ -6,6 +6,7 @@ import { confirmed } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { t } from '../../text'
 import { Confirm } from '../ui/Confirm'
+import { CopyWarning } from '../ui/CopyWarning'
 import { Failed } from '../ui/states'
 
 export function ResumeSchedule({ cluster, name, onClose }: { cluster: Cluster; name: string; onClose: () => void }): ReactNode {
@@ -19,6 +20,7 @@ export function ResumeSchedule({ cluster, name, onClose }: { cluster: Cluster; n
       cluster={cluster} title={t('schedules.resume.title', { name })} action={t('schedules.resume')} busy={resume.isPending}
       onConfirm={() => resume.mutate(undefined, { onSuccess: onClose })} onClose={onClose}
     >
+      <CopyWarning cluster={cluster} />
       <p>{t('schedules.resume.help')}</p>
       {resume.isError && <Failed error={resume.error} />}
     </Confirm>

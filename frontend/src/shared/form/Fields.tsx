@@ -52,10 +52,12 @@ function Section({ all, folds }: { all: readonly Placed[]; folds: boolean }) {
 }
 
 function Row({ row, all }: { row: readonly Placed[]; all: readonly Placed[] }): ReactNode {
-  const { after } = useForm()
+  const { after, editors, search } = useForm()
   const [one] = row
   if (!one) return null
   const choice = all.filter((other) => other.field.oneOf !== undefined && other.field.oneOf === one.field.oneOf)
+  const Editor = search ? undefined : editors?.[pointerOf(one.at)]
+  if (Editor) return <Editor options={choice.length > 1 ? choice : row} />
   if (choice.length > 1) return choice[0] === one && <OneOf title={one.field.oneOf ?? ''} options={choice} />
   if (one.inner) return <fieldset className="group" data-pointer={pointerOf(one.at)}><legend>{one.field.title}</legend><Group {...one} /></fieldset>
   return (
@@ -109,7 +111,7 @@ function Unused({ at, unusedWith }: Placed) {
   )
 }
 
-function One(placed: Placed) {
+export function One(placed: Placed) {
   const { field, at } = placed
   const form = useForm()
   const { spec, stored, readOnly, change, inputs } = form

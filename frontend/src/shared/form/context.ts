@@ -1,6 +1,7 @@
-import { createContext, type ReactNode, useContext } from 'react'
+import { type ComponentType, createContext, type ReactNode, useContext } from 'react'
 import { type Path, pointerOf } from '../../api/pointer'
 import type { Cluster } from '../../api/types'
+import type { Placed } from './layout'
 
 /** What every field of a form shares. */
 export interface FormContext {
@@ -21,6 +22,8 @@ export interface FormContext {
   after?: Readonly<Record<string, ReactNode>>
   /** Replaces or extends the input of a field, by its pointer. */
   inputs?: Readonly<Record<string, (input: ReactNode) => ReactNode>>
+  /** Replaces a field and those that exclude it, by the pointer of the first. */
+  editors?: Readonly<Record<string, ComponentType<{ options: readonly Placed[] }>>> | undefined
   /** The cluster whose variables fields can use, and the name of the edited definition. */
   variables?: { cluster: string; owner: string }
   /** Address of the definition that a reference names. */

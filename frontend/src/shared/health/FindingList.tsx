@@ -47,7 +47,7 @@ function CompactRow({ cluster, finding }: { cluster: Cluster; finding: Finding }
   const { items } = useTodo(cluster)
   const { to } = actionOf(cluster, finding, items)
   const title = listedTitle(finding, items)
-  return <li><StatusBadge tone={severityTone(finding.severity)} iconOnly /><a className="cut" href={to} title={title}>{title}</a></li>
+  return <li><StatusBadge tone={severityTone(finding.severity)} iconOnly /><a href={to} title={title}>{title}</a></li>
 }
 
 function FullRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {

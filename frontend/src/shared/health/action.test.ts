@@ -15,6 +15,7 @@ it.each([
   ['viewer', 'node_down', 'node', 'n1', 'nodes/node/n1'],
   ['admin', 'backup_age', 'cluster', 'plant', 'backup'],
   ['admin', 'backup_failed', 'backup', 'nightly', 'backup'],
+  ['admin', 'backup_local', 'backup', 'nightly', 'd/backup/nightly'],
   ['operator', 'backup_failed', 'backup', 'nightly', 'd/backup/nightly'],
   ['operator', 'backup_age', 'cluster', 'plant', 'odb'],
   ['viewer', 'inactive', 'clock', 'n1', 'nodes'],

@@ -52,6 +52,7 @@ export function actionOf(cluster: Cluster, subject: Subject, todo: readonly Todo
   const page = (...path: string[]) => href(['c', cluster.id, ...path])
   const failures = sees(cluster, 'support') && failuresAction(cluster, subject, todo)
   if (failures) return failures
+  if (condition === 'backup_local' && sees(cluster, 'admin')) return { label: t('health.action.destination'), to: objectAt(cluster.id, kind, name) }
   if (condition.startsWith('backup_') && sees(cluster, 'admin')) return { label: t('health.action.backup'), to: page('backup') }
   if (condition === 'paused') return { label: t('resume.title'), to: page('resume') }
   if (condition === 'upgrade_failed') return { label: t('health.action.upgrade'), to: page('upgrade') }

@@ -62,7 +62,7 @@ it('a fault of the rule is told to its field', async () => {
 
 it('asks for nothing while there is no rule', async () => {
   const { seen, box } = await open({ service: 'x' }, { next })
-  expect(box.textContent).toContain('Choose a common schedule')
+  expect(box.textContent).toContain('Choose a schedule')
   expect(seen.asked).toEqual([])
 })
 

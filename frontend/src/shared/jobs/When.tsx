@@ -1,4 +1,4 @@
-// Beside the form of a job or a backup: common rules as a choice, and the next calls while a rule is typed.
+// The next runs of the schedule in the form of a job or a backup.
 import { type ReactNode, useEffect } from 'react'
 import { getAt, isObject } from '../../api/pointer'
 import { useKinds } from '../../api/queries'
@@ -11,10 +11,8 @@ import { href } from '../router/router'
 import { Failed, Shown } from '../ui/states'
 import { useSettled } from '../ui/useSettled'
 import { isBinding } from '../values/binding'
-import { CommonSchedule } from './CommonSchedule'
 import { NextCalls } from './NextCalls'
 import { useNext, usePreview } from './queries'
-import type { Rule } from './rules'
 import { ownZone } from './zones'
 
 /** The fields on which the times of calls depend. */
@@ -32,16 +30,12 @@ export default function When({ cluster, name, onFaults }: Props) {
   const { spec, readOnly, change } = useForm()
   const has = isObject(spec) ? spec : {}
   const zone = useZone(cluster, has)
-  const set = (rule: Rule) => {
-    for (const field of ['cron', 'interval', 'at'] as const) change([field], rule[field])
-  }
   return (
-    <section className="when-aid box" aria-label={t('jobs.when')}>
+    <section className="when-aid box" aria-label={t('jobs.next')}>
       <div className="row">
-        <h2 className="grow">{t('jobs.when')}</h2>
+        <h2 className="grow">{t('jobs.next')}</h2>
         {name !== undefined && <a className="small" href={href(['c', cluster.id, 'jobs', name])}>{t('jobs.runsOf')}</a>}
       </div>
-      {!readOnly && <CommonSchedule spec={has} onRule={set} />}
       {!readOnly && has.zone === undefined && ownZone() !== 'UTC' && (
         <p className="small quiet">{t('jobs.zone.utc')} <button type="button" className="link" onClick={() => change(['zone'], ownZone())}>{t('jobs.zone.own', { zone: ownZone() })}</button></p>
       )}
@@ -51,18 +45,17 @@ export default function When({ cluster, name, onFaults }: Props) {
   )
 }
 
-/** The same picker for a backup schedule, which has only a cron expression. */
+/** The same for a backup schedule, which has only a cron expression. */
 export function BackupWhen({ cluster, onFaults }: Props): ReactNode {
-  const { spec, readOnly, change } = useForm()
+  const { spec, readOnly } = useForm()
   const has = isObject(spec) ? spec : {}
   const schema = useKinds(cluster.id).data?.find((kind) => kind.name === 'backup')?.schema
   const rule = { cron: has.cron ?? getAt(schema, ['properties', 'cron', 'default']), zone: has.zone }
   const zone = useZone(cluster, has)
   if (readOnly) return null
   return (
-    <section className="when-aid box" aria-label={t('jobs.when')}>
-      <h2>{t('jobs.when')}</h2>
-      <CommonSchedule cronOnly spec={rule} onRule={({ cron }) => change(['cron'], cron)} />
+    <section className="when-aid box" aria-label={t('jobs.next')}>
+      <h2>{t('jobs.next')}</h2>
       <Preview cluster={cluster} spec={rule} zone={zone} count={3} onFaults={onFaults} />
     </section>
   )
@@ -88,7 +81,10 @@ function Preview({ cluster, spec, zone, count, onFaults }: { cluster: Cluster; s
   const { data } = preview
   const faults = ruled ? faultsOf(data) : []
   const said = JSON.stringify(faults)
-  useEffect(() => onFaults(JSON.parse(said) as Fault[]), [said, onFaults])
+  useEffect(() => {
+    onFaults(JSON.parse(said) as Fault[])
+    return () => onFaults([])
+  }, [said, onFaults])
   if (!ruled) return <p className="quiet">{t('jobs.rule.none')}</p>
   if (preview.isError) return <Failed error={preview.error} retry={() => void preview.refetch()} />
   if (!data) return <p className="quiet" role="status">{t('state.loading')}</p>

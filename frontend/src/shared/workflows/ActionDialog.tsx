@@ -5,6 +5,7 @@ import { problemOf } from '../../api/http'
 import type { Cluster, WorkflowRun } from '../../api/types'
 import { newKey } from '../messages/sendAll'
 import type { RunFilter } from '../router/behind'
+import { CopyWarning } from '../ui/CopyWarning'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { Dialog } from '../ui/Dialog'
@@ -53,6 +54,7 @@ export function ActionDialog({ cluster, preset, runs, onClose }: Intent & { clus
       aside={request && <CopyCommand cluster={cluster} words={() => commandsOf(verb, request)} />}
     >
       <Stack gap="sm" className="run-form">
+        {verb === 'resume' && <CopyWarning cluster={cluster} />}
         {groups.length > 1 && <GroupChoice groups={groups} chosen={group} onChange={(next) => { setGroup(next); setDraft(preset) }} />}
         {targets.length > 0 && <Targets runs={targets} group={group} />}
         {eligible.length === 0 && <p>{t('workflows.noneEligible')}</p>}

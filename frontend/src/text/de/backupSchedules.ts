@@ -6,6 +6,7 @@ export const backupSchedules = {
   'schedules.destination': 'Ziel',
   'schedules.disabled': 'Deaktiviert',
   'schedules.download': 'Herunterladen',
+  'schedules.elsewhere': 'Die letzte Sicherung, {file}, wurde auf Knoten {node} gespeichert. Diese Liste zeigt nur den Ordner des Knotens, mit dem die App verbunden ist. Über eine Netzwerkfreigabe (SMB) oder SFTP sind alle Sicherungen von jedem Knoten erreichbar.',
   'schedules.failed': 'Die letzte Sicherung ist fehlgeschlagen.',
   'schedules.failed.help': 'Testen Sie die Verbindung und sichern Sie erneut.',
   'schedules.file': 'Datei',
@@ -14,6 +15,7 @@ export const backupSchedules = {
   'schedules.next': 'Nächster Lauf',
   'schedules.noFiles': 'Noch keine Dateien.',
   'schedules.none': 'Es sind keine Sicherungen geplant. Ein Zeitplan schreibt geprüfte Sicherungen in eine Ordner-, SFTP-, FTP-, SMB- oder S3-Verbindung und testet jede Woche die Wiederherstellung.',
+  'schedules.ownDisk': 'Die Verbindung {name} ist ein Ordner auf dem Datenträger des Knotens. Fällt dieser aus, sind auch die Sicherungen verloren. Wählen Sie eine Verbindung zu einem anderen Host, etwa eine Netzwerkfreigabe (SMB), SFTP oder S3.',
   'schedules.paused': 'Pausiert',
   'schedules.paused.help': 'Dieser Zeitplan ist pausiert, weil der Cluster aus einer Sicherung wiederhergestellt wurde. Er schreibt und löscht nichts, bis er fortgesetzt wird.',
   'schedules.phase.pruning': 'Alte Dateien werden gelöscht …',
@@ -28,5 +30,6 @@ export const backupSchedules = {
   'schedules.test': 'Testwiederherstellung',
   'schedules.test.passed': 'bestanden',
   'schedules.title': 'Geplante Sicherungen',
+  'schedules.unlisted': 'Die letzte Sicherung, {file}, liegt nicht an diesem Ziel. Sie wurde verschoben oder gelöscht, oder das Ziel wurde geändert.',
   'schedules.unverified': 'nicht geprüft',
 } satisfies Record<keyof typeof en, Text>

@@ -78,7 +78,7 @@ export const clusters = {
   'home.notLevel': 'nicht synchron',
   'home.notLevelN': '{n} nicht synchron',
   'home.partnersDown': '{n} nicht erreichbar',
-  'home.partnersN': { one: '{n} Verbindung ausgefallen', other: '{n} Verbindungen ausgefallen' },
+  'home.partnersN': '{n} mit ausgefallener Verbindung',
   'home.period': 'Datenverkehr der letzten Stunde',
   'home.signIn': 'Anmelden, um Zustand und Datenverkehr zu sehen',
   'home.signedOut': 'nicht angemeldet',

@@ -97,6 +97,7 @@ export const common = {
   'kinds.one.certificate': 'Zertifikat',
   'kinds.one.channel': 'Kanal',
   'kinds.one.dictionary': 'Wörterbuch',
+  'kinds.one.integration': 'Integration',
   'kinds.one.job': 'Job',
   'kinds.one.monitoring': 'Monitoring-Optionen',
   'kinds.one.notifier': 'Benachrichtigung',

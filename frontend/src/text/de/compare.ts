@@ -25,7 +25,7 @@ export const compare = {
   'drift.onlyB': 'nur in {b}',
   'drift.open': 'In {name} öffnen',
   'drift.places': 'Unterschiede',
-  'drift.reason': 'übertragen von {name}',
+  'drift.reason': 'Übertragen von {name}',
   'drift.revision': 'Revision ({side})',
   'drift.revisions': '{a} in Revision {ra}, {b} in Revision {rb}',
   'drift.same': 'gleich',

@@ -5,6 +5,7 @@ export const health = {
   'health.action.backup': 'Sichern',
   'health.action.certificates': 'Zertifikate anzeigen',
   'health.action.database': 'Datenbank anzeigen',
+  'health.action.destination': 'Ziel ändern',
   'health.action.failures': 'Fehler anzeigen',
   'health.action.fix': 'Prüfen und beheben',
   'health.action.integrations': 'Integrationen öffnen',

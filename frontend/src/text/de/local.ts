@@ -2,6 +2,9 @@ import type { local as en } from '../en/local'
 import type { Text } from '../text'
 
 export const local = {
+  'local.admin': 'Als Administrator anmelden',
+  'local.admin.help': 'Dieser Cluster läuft auf diesem Computer. Sein Administrator braucht hier kein Passwort.',
+  'local.admin.revoked': 'Der Zugang der App zu diesem Cluster wurde widerrufen. Melden Sie sich mit Konto und Passwort an.',
   'local.column': 'Läuft auf',
   'local.crashed': 'Der lokale Knoten wurde unerwartet beendet',
   'local.demo': 'Demo starten',
@@ -22,7 +25,6 @@ export const local = {
   'local.start': 'Starten',
   'local.stop': 'Stoppen',
   'local.stopped': 'Gestoppt. Die Daten bleiben erhalten.',
-  'local.stopped.start': 'In der Clusterliste starten',
   'local.title': 'Cluster auf diesem Computer',
   'local.unavailable': 'Nicht verfügbar, weil das Programm signalbox nicht mit der App installiert ist. Installieren Sie die App erneut.',
 } satisfies Record<keyof typeof en, Text>

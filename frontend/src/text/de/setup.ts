@@ -49,6 +49,7 @@ export const setup = {
   'setup.odb.sqlite': 'SQLite-Datei',
   'setup.odb.sqlite.help': 'Für einen einzelnen Host. Andere Hosts können nicht beitreten.',
   'setup.open': '{name} öffnen',
+  'setup.passphrase.wrong': 'Diese Passphrase öffnet die Sicherung nicht. Geben Sie die ein, die beim Erstellen der Sicherung galt.',
   'setup.password': 'Passwort für admin',
   'setup.password.again': 'Passwort wiederholen',
   'setup.password.differs': 'Die Passwörter stimmen nicht überein.',

@@ -5,6 +5,7 @@ export const backupSchedules = {
   'schedules.destination': 'Destination',
   'schedules.disabled': 'Disabled',
   'schedules.download': 'Download',
+  'schedules.elsewhere': 'The last backup, {file}, was stored on node {node}. This list shows only the folder of the node that the app is connected to. To reach all backups from every node, use a network share (SMB) or SFTP.',
   'schedules.failed': 'The last backup failed.',
   'schedules.failed.help': 'Test the connection, then back up again.',
   'schedules.file': 'File',
@@ -13,6 +14,7 @@ export const backupSchedules = {
   'schedules.next': 'Next run',
   'schedules.noFiles': 'No files yet.',
   'schedules.none': 'No backups are scheduled. A schedule writes verified backups to a folder, SFTP, FTP, SMB or S3 connection, and tests a restore every week.',
+  'schedules.ownDisk': 'The connection {name} is a folder on the node’s own disk. If that disk fails, the backups are lost too. Choose a connection to another host, such as a network share (SMB), SFTP or S3.',
   'schedules.paused': 'Paused',
   'schedules.paused.help': 'This schedule is paused because the cluster was restored from a backup. It writes and deletes nothing until you resume it.',
   'schedules.phase.pruning': 'Deleting old files…',
@@ -27,5 +29,6 @@ export const backupSchedules = {
   'schedules.test': 'Test restore',
   'schedules.test.passed': 'passed',
   'schedules.title': 'Scheduled backups',
+  'schedules.unlisted': 'The last backup, {file}, is not at this destination. It was moved or deleted, or the destination has changed.',
   'schedules.unverified': 'not verified',
 } satisfies Record<string, Text>

@@ -77,7 +77,7 @@ export const clusters = {
   'home.notLevel': 'out of sync',
   'home.notLevelN': '{n} out of sync',
   'home.partnersDown': '{n} unreachable',
-  'home.partnersN': { one: '{n} connection down', other: '{n} connections down' },
+  'home.partnersN': '{n} with a connection down',
   'home.period': 'Traffic of the last hour',
   'home.signIn': 'Sign in to see health and traffic',
   'home.signedOut': 'not signed in',

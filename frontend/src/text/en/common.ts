@@ -96,6 +96,7 @@ export const common = {
   'kinds.one.certificate': 'Certificate',
   'kinds.one.channel': 'Channel',
   'kinds.one.dictionary': 'Dictionary',
+  'kinds.one.integration': 'Integration',
   'kinds.one.job': 'Job',
   'kinds.one.monitoring': 'Monitoring settings',
   'kinds.one.notifier': 'Notifier',

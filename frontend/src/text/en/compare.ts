@@ -24,7 +24,7 @@ export const compare = {
   'drift.onlyB': 'only in {b}',
   'drift.open': 'Open in {name}',
   'drift.places': 'Differences',
-  'drift.reason': 'promoted from {name}',
+  'drift.reason': 'Promoted from {name}',
   'drift.revision': '{side} revision',
   'drift.revisions': '{a} at revision {ra}, {b} at revision {rb}',
   'drift.same': 'identical',

@@ -4,6 +4,7 @@ export const health = {
   'health.action.backup': 'Back up',
   'health.action.certificates': 'Show certificates',
   'health.action.database': 'Show database',
+  'health.action.destination': 'Change the destination',
   'health.action.failures': 'Show failures',
   'health.action.fix': 'Review and fix',
   'health.action.integrations': 'Open integrations',

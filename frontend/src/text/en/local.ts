@@ -1,6 +1,9 @@
 import type { Text } from '../text'
 
 export const local = {
+  'local.admin': 'Sign in as administrator',
+  'local.admin.help': 'This cluster runs on this computer. Its administrator needs no password here.',
+  'local.admin.revoked': 'The app’s access to this cluster was revoked. Sign in with an account and its password.',
   'local.column': 'Runs on',
   'local.crashed': 'The local node exited unexpectedly',
   'local.demo': 'Start the demo',
@@ -21,7 +24,6 @@ export const local = {
   'local.start': 'Start',
   'local.stop': 'Stop',
   'local.stopped': 'Stopped. Its data is retained.',
-  'local.stopped.start': 'Start it on the cluster list',
   'local.title': 'Cluster on this computer',
   'local.unavailable': 'Unavailable, because the signalbox binary is not installed with the app. Reinstall the app to add it.',
 } satisfies Record<string, Text>

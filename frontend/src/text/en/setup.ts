@@ -48,6 +48,7 @@ export const setup = {
   'setup.odb.sqlite': 'SQLite file',
   'setup.odb.sqlite.help': 'For a single host. Other hosts cannot join.',
   'setup.open': 'Open {name}',
+  'setup.passphrase.wrong': 'This passphrase does not open the backup. Enter the one that was set when the backup was created.',
   'setup.password': 'Password for admin',
   'setup.password.again': 'Repeat password',
   'setup.password.differs': 'The passwords do not match.',

@@ -8,6 +8,7 @@ import { ShortValue } from '../../../shared/changes/ShortValue'
 import type { Field } from '../../../shared/form/model'
 import { pathTitle, useFields } from '../../../shared/form/titles'
 import { fieldAt } from '../../../shared/form/valueText'
+import { useIntegrationsOf } from '../../../shared/promotion/integrations'
 import { definitionLabel, labelOfID } from '../../../shared/ui/kinds'
 import { Ago } from '../../../shared/ui/time'
 import { type Key, t } from '../../../text'
@@ -34,8 +35,11 @@ const pageSize = 50
 const causes = new Set(['target_changed', 'both_changed', 'no_origin', 'site', 'cluster_setting', 'protected', 'dependency', 'not_pruned', 'shared', 'no_code', 'duplicate', 'subscription', 'older_source', 'drift'])
 const tones: Record<string, string> = { create: 'ok', delete: 'critical', rename: 'warning' }
 
-function titleOf({ item, entry }: Row): string {
-  const isIntegration = item.kind === 'package' && entry.plan.packages?.some((one) => one.package === item.name && one.integration)
+/** The plan describes only the packages that it deploys, so the target identifies one that is deleted. */
+function Title({ row: { item, entry } }: { row: Row }): ReactNode {
+  const isPackage = item.kind === 'package'
+  const existing = useIntegrationsOf(entry.id, isPackage).data
+  const isIntegration = isPackage && (existing?.some((one) => one.name === item.name) === true || entry.plan.packages?.some((one) => one.package === item.name && one.integration))
   return isIntegration ? t('parts.integration', { name: item.name }) : definitionLabel(item)
 }
 
@@ -47,7 +51,7 @@ export function Items({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNode
     <>
       {cards.slice(0, limit).map((card) => (
         <div key={keyOf(card[0].item)} className="review-card">
-          {card[0].item.field && <strong>{titleOf(card[0])}</strong>}
+          {card[0].item.field && <strong><Title row={card[0]} /></strong>}
           {card.map((row) => <Item key={row.key} row={row} scope={scope} />)}
         </div>
       ))}
@@ -64,7 +68,7 @@ function Item({ row, scope }: RowProps): ReactNode {
   const deselectedFor = section === 'conflicts' && answer !== 'skip' && entry.plan.deselected?.get(item.id)
   const toggle = () => choose(answer ? undefined : selected ? 'skip' : 'take')
   const fields = useFields(entry.id, item.kind)
-  const label = <>{item.field ? pathTitle(fields, item.field.split('.')) : <strong>{titleOf(row)}</strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
+  const label = <>{item.field ? pathTitle(fields, item.field.split('.')) : <strong><Title row={row} /></strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
   return (
     <div className="review-item" data-item={item.id} data-selected={selected}>
       <div className={item.field ? '' : 'review-wide'}>{section === 'conflicts' ? label : <Checkbox label={label} aria-label={item.id} checked={selected} disabled={item.cause === 'no_code'} onChange={toggle} />}</div>

@@ -1,0 +1,24 @@
+// Schedules in words.
+import type { ReactNode } from 'react'
+import { t, timeAs } from '../../text'
+import { type Choice, choiceOf } from './rules'
+
+/** The name of a day of the week; 0 is Sunday, as the 3rd of January 2027 is. */
+export const weekdayText = (day: number): string => timeAs(Date.UTC(2027, 0, 3 + day, 12), { weekday: 'long', timeZone: 'UTC' })
+
+export function choiceText({ way, time, day, n }: Choice): string {
+  if (way === 'minutes' || way === 'hours') return t(`integrations.every.${way}`, { n })
+  const weekday = way === 'week' ? ` ${weekdayText(day)}` : ''
+  return `${t(`jobs.way.${way}`)}${weekday}${way === 'day' || way === 'weekday' ? '' : ','} ${time}`
+}
+
+/** The words for a schedule as a node reports it, if it is a common one. */
+export function scheduleText(when: string | undefined): string | undefined {
+  const choice = choiceOf({ cron: when, interval: when?.replace('every ', '') })
+  return choice && choiceText(choice)
+}
+
+export function ScheduleText({ when }: { when: string }): ReactNode {
+  const words = scheduleText(when)
+  return words ? <span title={words}>{words}</span> : <code>{when}</code>
+}
