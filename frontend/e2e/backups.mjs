@@ -18,7 +18,6 @@ export default async function backups({ page, step, look, at, api, button, field
     await field('/connection').click()
     await page.getByRole('option', { name: /e2e-vault/ }).click()
     await pickSchedule(page, field)
-    await field('/cron').fill('0 3 29 2 *')
     await page.locator('[data-pointer="/passphrase"]').getByRole('button', { name: /^Set: / }).click()
     await field('/passphrase').fill('hush-umbrella-kiosk-parade')
     assert.equal(await page.getByLabel('Secret source').count(), 0)
@@ -72,4 +71,5 @@ async function pickSchedule(page, field) {
   await page.getByRole('combobox', { name: 'Schedule' }).click()
   await page.getByRole('option', { name: 'Custom (cron)' }).click()
   assert.equal(await field('/cron').inputValue(), '0 3 L * *')
+  await field('/cron').fill('0 3 29 2 *')
 }

@@ -1,9 +1,10 @@
 // States of several screens that the browser tests do not reach.
 import { MantineProvider } from '@mantine/core'
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
-import { act, type ReactNode } from 'react'
+import { act, type ReactNode, useState } from 'react'
 import { createRoot } from 'react-dom/client'
 import { afterEach, expect, it, vi } from 'vitest'
+import { type Path, setAt } from '../api/pointer'
 import { clusterTodo } from '../api/todo'
 import type { BackupSchedule, Cluster, Kind, TodoItem } from '../api/types'
 import { StoredFiles } from '../screens/backup/StoredFiles'
@@ -13,6 +14,10 @@ import { SignIn } from '../screens/signin/SignIn'
 import { ItemCard } from '../screens/todo/Card'
 import { Gaps } from '../screens/todo/Gaps'
 import { ResumeSchedule } from '../shared/backups/ResumeSchedule'
+import { FormParts } from '../shared/form/context'
+import { Fields } from '../shared/form/Fields'
+import type { Field } from '../shared/form/model'
+import { ScheduleField } from '../shared/jobs/ScheduleField'
 import { eventually } from '../testkit'
 
 ;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true
@@ -91,4 +96,30 @@ it('removes the result of a ping when the definition has changed', async () => {
   definition.version++
   await act(() => queries.invalidateQueries())
   await until(() => expect(box.textContent).not.toContain('wrong password'))
+})
+
+function JobForm({ start }: { start: object }): ReactNode {
+  const [spec, setSpec] = useState<unknown>(start)
+  const fields = ['cron', 'interval', 'at'].map((name) => ({ name, title: name, type: 'string', oneOf: 'Schedule' }) as Field)
+  const change = (at: Path, value: unknown) => setSpec((now: unknown) => setAt(now, at, value) ?? {})
+  return (
+    <FormParts value={{ spec, stored: start, faults: new Map(), readOnly: false, names: () => [], change, editors: { '/cron': ScheduleField } }}>
+      <Fields fields={fields} at={[]} /><output>{JSON.stringify(spec)}</output>
+    </FormParts>
+  )
+}
+
+it('shows the field of a schedule only for a custom choice, and sets one schedule at a time', async () => {
+  const { box } = await open(<JobForm start={{ interval: '1d12h' }} />)
+  const state = () => [box.querySelector<HTMLElement>('.field[data-pointer]')?.dataset.pointer, box.querySelector('output')?.textContent]
+  const choose = async (value: string) => {
+    await act(async () => box.querySelector('input')?.click())
+    await act(async () => document.querySelector<HTMLElement>(`[role=option][value="${value}"]`)?.click())
+    return state()
+  }
+  expect(state()).toEqual(['/interval', '{"interval":"1d12h"}'])
+  expect(await choose('day')).toEqual([undefined, '{"cron":"30 2 * * *"}'])
+  expect(await choose('cron')).toEqual(['/cron', '{"cron":"30 2 * * *"}'])
+  expect(await choose('at')).toEqual(['/at', '{}'])
+  expect(await choose('minutes')).toEqual([undefined, '{"interval":"5m"}'])
 })

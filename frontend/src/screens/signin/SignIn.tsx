@@ -20,10 +20,7 @@ const atOwnPlace = () => parseHash(location.hash).path[2] === 'sign-in'
 export function SignIn({ cluster, code }: { cluster: Cluster; code: string }) {
   const { values, input, act, leave } = useSignIn(cluster, code)
   const differs = values.again !== '' && values.again !== values.password
-  const [tab, setTab] = useState(() => (code || isUnclaimed(cluster.id) ? 'claim' : 'account'))
-  useEffect(() => {
-    if (code) setUnclaimed(cluster.id, true)
-  }, [cluster.id, code])
+  const [tab, setTab] = useTab(cluster.id, code)
   const claimed = isClaimed(act.error, act.variables?.path)
   const fault = act.isError && !claimed && <Failed error={act.error} />
   const second = useSecondStep(act.error, values.account, act.isSuccess)
@@ -77,6 +74,13 @@ export function SignIn({ cluster, code }: { cluster: Cluster; code: string }) {
       </Tabs>
     </div>
   )
+}
+
+function useTab(cluster: string, code: string): [string, (tab: string) => void] {
+  useEffect(() => {
+    if (code) setUnclaimed(cluster, true)
+  }, [cluster, code])
+  return useState<string>(() => (code || isUnclaimed(cluster) ? 'claim' : 'account'))
 }
 
 /** Whether a claim was refused because somebody claimed the cluster before. */
