@@ -1,4 +1,6 @@
 // The cluster's health in the header, with its most severe finding.
+import { useQueryClient } from '@tanstack/react-query'
+import { useEffect } from 'react'
 import { clusterHealth } from '../api/findings'
 import { fewer, keepers } from '../api/health'
 import { stateWithoutHealth } from '../api/reachability'
@@ -12,9 +14,19 @@ import { severityTone, StateBadge, StatusBadge } from '../shared/ui/Status'
 import { number, t } from '../text'
 import '../shared/health/health.css'
 
+/** The to-do items. They are reloaded when the number of unresolved messages changes, because they name their findings. */
+function useItemsBehind(cluster: Cluster, status: Status | undefined) {
+  const queries = useQueryClient()
+  const unresolved = status?.health?.findings.reduce((sum, { condition, value = 0 }) => sum + (condition === 'unresolved' ? value : 0), 0) ?? 0
+  useEffect(() => {
+    if (unresolved > 0) void queries.invalidateQueries({ queryKey: ['c', cluster.id, 'todo'] }, { cancelRefetch: false })
+  }, [cluster.id, queries, unresolved])
+  return useTodo(cluster).items
+}
+
 export function Health({ cluster }: { cluster: Cluster }) {
   const status = useOverview(cluster, 5_000)?.status
-  const { items } = useTodo(cluster, status?.health?.findings[0]?.condition === 'unresolved' ? 10_000 : undefined)
+  const items = useItemsBehind(cluster, status)
   if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateBadge state={stateWithoutHealth(cluster)} />
   const { state, findings, omitted = 0 } = clusterHealth(status)
   const [first] = findings

@@ -33,7 +33,7 @@ export function ChannelFiles({ cluster, channel }: { cluster: Cluster; channel: 
   })
   const actions = (
     <>
-      {files.data && !files.data.errors && <span className="quiet small">{t('objects.files.counts', { failed: files.data.failed.total, processing: files.data.processing.total, waiting: files.data.waiting.total })}</span>}
+      {files.data && !(paused && files.data.errors) && <span className="quiet small">{t('objects.files.counts', { failed: files.data.failed.total, processing: files.data.processing.total, waiting: files.data.waiting.total })}</span>}
       <TextInput type="search" w={180} aria-label={t('objects.files.search')} placeholder={t('objects.files.search')} value={search} onChange={(event) => setSearch(event.currentTarget.value)} />
       <CopyCommand cluster={cluster} words={['files', channel, ...(q ? ['--search', q] : [])]} />
     </>
