@@ -17,7 +17,7 @@ it.each([['orders-key', 's3cret'], ['another-key', undefined]])('sends the known
   const sent: { headers: Record<string, string> }[] = []
   vi.stubGlobal('fetch', (_: string, init: RequestInit) => {
     if (typeof init.body === 'string') sent.push(JSON.parse(init.body) as (typeof sent)[number])
-    return new Promise(() => undefined)
+    return Promise.resolve(Response.json({}, { status: 404 })) // a request that stays pending would leave a timer running
   })
   const queries = new QueryClient()
   const security = [{ name: 'old', type: 'basic' }, { name: 'orders-key', type: 'apikey' }]
