@@ -3,6 +3,7 @@ package messagelog
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/deadletter"
@@ -83,6 +84,8 @@ func (e *Entry) Call(cid string) *service.Call { return rebuildCall(e.record, e.
 // HasMetadata reports whether the metadata that the message's source provided is stored.
 func (e *Entry) HasMetadata() bool { return e.context.Meta != nil }
 
+var errJobRunUnknown = errors.New("its job run may have been repeated on another node, and the ODB cannot be read; try again when it is available")
+
 // Load returns an attempt in this node's log, with its input and the current state of its message. It rejects
 // entries that cannot be resent or discarded.
 func (l *Log) Load(ctx context.Context, id string) (*Entry, error) {
@@ -106,7 +109,11 @@ func (l *Log) Load(ctx context.Context, id string) (*Entry, error) {
 		return nil, errors.New("it is a successful batch of a file; select the file's last or failed batch")
 	}
 	rows := []api.Message{l.messageOf(r, "")} // also decrypts the keys, which a resend retains
-	h := l.setLifecycles(ctx, rows, listQuery{}, &api.Coverage{})[rows[0].Identity]
+	var coverage api.Coverage
+	h := l.setLifecycles(ctx, rows, listQuery{}, &coverage)[rows[0].Identity]
+	if slices.Contains(coverage.Missing, ODBDisplayName) {
+		return nil, errJobRunUnknown
+	}
 	if name := l.rules.Load().fileChannel(r.summary.ChannelID); name != "" && name != r.summary.Channel {
 		r.summary.Identity, r.summary.Channel = rows[0].Identity, name
 	}

@@ -178,8 +178,8 @@ func (h *history) setLifecycle(m *api.Message) {
 
 // applyJobRunStates corrects the state of failed job messages from the scheduler's run table. Only that
 // table records whether another attempt follows, or that an attempt succeeded on a node that is now
-// unavailable.
-func (l *Log) applyJobRunStates(ctx context.Context, rows []api.Message) {
+// unavailable. If the table cannot be read, the ODB is added to coverage.
+func (l *Log) applyJobRunStates(ctx context.Context, rows []api.Message, coverage *api.Coverage) {
 	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
 	for i := range rows {
@@ -192,6 +192,7 @@ func (l *Log) applyJobRunStates(ctx context.Context, rows []api.Message) {
 		case odb.KindOf(err) == odb.NotFound:
 		case err != nil:
 			l.cfg.Log.DebugContext(ctx, "cannot read job run of message", "run", id, "error", err)
+			AddMissing(coverage, ODBDisplayName)
 			return
 		case run.State.Open():
 			m.State = api.MessageRetrying
@@ -209,7 +210,7 @@ func (l *Log) setLifecycles(ctx context.Context, rows []api.Message, filter list
 		all[rows[i].Identity].setLifecycle(&rows[i])
 	}
 	l.applyPurges(ctx, rows, all)
-	l.applyJobRunStates(ctx, rows)
+	l.applyJobRunStates(ctx, rows, coverage)
 	for i, m := range rows {
 		switch {
 		case m.State != api.MessageFailed:
