@@ -94,6 +94,7 @@ const (
 	CauseReplicaDiffers    = "replica_differs"      // from other replicas of the ODB
 	CauseReplicaStopped    = "replica_stopped"      // or a witness does not respond
 	CauseNodeNeverStarted  = "node_never_started"   // after it has joined
+	CauseJobRunUnknown     = "job_run_unknown"      // its node failed, and it is not repeated
 	CauseJobWaiting        = "job_waiting"          // for an earlier run, its group or a node
 	CauseNoScheduler       = "no_scheduler"         // no node schedules jobs
 	CauseFieldsMissing     = "fields_missing"       // in the input of an integration; fields
@@ -136,6 +137,7 @@ const (
 	CauseReferenceMissing    = "reference_missing"
 	CauseNullRejected        = "null_rejected"
 	CauseCheckFailed         = "check_failed"
+	CauseFolderNotAllowed    = "folder_not_allowed"   // it is outside the node's file_roots
 	CauseConnectionReadOnly  = "connection_read_only" // its settings do not allow writes
 )
 

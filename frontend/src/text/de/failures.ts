@@ -2,7 +2,6 @@ import type { failures as en } from '../en/failures'
 import type { Text } from '../text'
 
 export const failures = {
-  'cause.folder_not_allowed': 'Der Knoten darf diesen Ordner nicht verwenden. Um Dateien auf einem anderen Host zu speichern, wählen Sie als Typ eine Netzwerkfreigabe (SMB) oder SFTP. Diesen Ordner muss der Administrator des Hosts erst freigeben; siehe Details.',
   'failures.first': 'zuerst',
   'failures.help': 'Fehlgeschlagene Nachrichten mit Handlungsbedarf, nach Ursache gruppiert.',
   'failures.last': 'zuletzt',

@@ -1,7 +1,6 @@
 import type { Text } from '../text'
 
 export const failures = {
-  'cause.folder_not_allowed': 'The node may not use this folder. To store files on another host, choose a network share (SMB) or SFTP as the type. To use this folder, the host’s administrator must allow it; see Details.',
   'failures.first': 'first',
   'failures.help': 'Failed messages that still need action, grouped by cause.',
   'failures.last': 'last',

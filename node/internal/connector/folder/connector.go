@@ -20,9 +20,6 @@ import (
 	"signalbox.internal/odb/hostfs"
 )
 
-// causeNotAllowed is the cause of a folder that is outside the node's file_roots.
-const causeNotAllowed = "folder_not_allowed"
-
 // Connector opens folders.
 type Connector struct {
 	Own   string   // the node's own folder for files, where relative paths begin; made when missing
@@ -91,7 +88,7 @@ func (c Connector) resolve(spec *odb.OutgoingSpec, h connector.Host) (*link, err
 	if best.root == "" {
 		text := fmt.Sprintf("the folder %s is outside the allowed roots (%s); add it to file_roots in this node's node.toml or to SIGNALBOX_FILE_ROOTS, and restart the node",
 			wanted, strings.Join(append([]string{c.Own}, c.Roots...), ", "))
-		return nil, failure.New(text, base.NewCause(causeNotAllowed))
+		return nil, failure.New(text, base.NewCause(base.CauseFolderNotAllowed))
 	}
 	return best, nil
 }

@@ -43,6 +43,10 @@ func (e *evaluation) observeJobs() {
 
 func (e *evaluation) observeFailure(j *outlook.Job) {
 	state, last := e.ledger.states[j.ID], e.ledger.failed[j.ID]
+	if run, ok := e.ledger.unknown[j.ID]; ok {
+		e.add(unknownRun(j.Name, run))
+		return
+	}
 	if state.Failures == 0 && last.finished.IsZero() {
 		return
 	}

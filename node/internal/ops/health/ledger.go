@@ -34,6 +34,7 @@ type ledgerFacts struct {
 	jobs      *outlook.Outlook // nil if there are none
 	states    outlook.States
 	failed    map[string]failedRun // by job ID
+	unknown   map[string]odb.Run   // last runs with an unknown outcome, by job ID
 	waiting   []odb.Run            // oldest first
 	scheduled time.Time            // every run that was due up to here has been recorded
 
@@ -73,6 +74,8 @@ type ledger struct {
 	ledgerFacts
 	revision int64 // of jobs
 	backupAt time.Time
+
+	superseded map[string]bool // IDs of unknown runs that a finished run follows
 
 	outcomeCount   recount[map[string]int64]
 	failedRunCount recount[map[string]int64]
@@ -119,7 +122,7 @@ func (l *ledger) readJobs(ctx context.Context, store Store, snap *odb.Snapshot) 
 		return err
 	}
 	l.readFailures(ctx, store, states)
-	return nil
+	return l.readUnknownRuns(ctx, store)
 }
 
 // readFailures looks up the last run of the jobs that are failing or were resumed. A job that it

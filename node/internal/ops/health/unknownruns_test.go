@@ -1,0 +1,43 @@
+package health
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"signalbox.internal/odb"
+)
+
+// runTable holds runs, newest first.
+type runTable struct {
+	Store
+	runs []odb.Run
+}
+
+func (r *runTable) ListRuns(_ context.Context, q odb.RunQuery) ([]odb.Run, error) {
+	found := slices.DeleteFunc(slices.Clone(r.runs), func(run odb.Run) bool {
+		return q.Job != "" && run.Job != q.Job || !slices.Contains(q.States, run.State)
+	})
+	return found[:min(len(found), q.Limit)], nil
+}
+
+func TestUnknownRunIsReportedUntilALaterOneFinishes(t *testing.T) {
+	t.Parallel()
+	var l ledger
+	var table runTable
+	for _, step := range []struct {
+		added odb.Run
+		want  string
+	}{
+		{odb.Run{ID: "1", Job: "export", State: odb.RunUnknown}, "1"},
+		{odb.Run{ID: "2", Job: "other", State: odb.RunDone}, "1"},
+		{odb.Run{ID: "3", Job: "export", State: odb.RunSkipped}, "1"},
+		{odb.Run{ID: "4", Job: "export", State: odb.RunUnknown}, "4"},
+		{odb.Run{ID: "5", Job: "export", State: odb.RunDone}, ""},
+	} {
+		table.runs = slices.Insert(table.runs, 0, step.added)
+		if err := l.readUnknownRuns(t.Context(), &table); err != nil || l.unknown["export"].ID != step.want {
+			t.Errorf("after run %s: got %+v, %v; want run %q", step.added.ID, l.unknown, err, step.want)
+		}
+	}
+}
