@@ -55,6 +55,7 @@ func (n *Node) openCluster(context.Context) error {
 		Active:   func() bool { return n.begun() && !n.stopping.Load() },
 		Handover: n.upgrader.Handover(),
 		Work:     &n.work,
+		Drain:    n.cfg.DrainTimeout,
 	})
 	n.upgrades = rolling.NewUpgrades(rolling.UpgradesConfig{
 		Node:      n.cfg.Name,

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/internal/earlierwork"
 	"signalbox.internal/node/cli/screen"
@@ -253,7 +254,7 @@ func rollingTable(o *screen.Screen, now client.RollingRestart) {
 	}
 	o.Table([]string{"NODE", "STEP", "SINCE", "IN FLIGHT", "ROTATION", "STARTED", "REASON"}, rows)
 	o.Line("")
-	line := "The restart started at " + screen.LocalTime(now.Begun) + " by " + now.By + " is " + now.State
+	line := "The restart started at " + screen.LocalTime(now.Begun) + " by " + now.By + screen.Pick(now.State == api.RestartFailed, " has ", " is ") + now.State
 	if now.AbortedBy != "" {
 		line += " by " + now.AbortedBy
 	}

@@ -54,6 +54,8 @@ type Config struct {
 	Handover Handover
 	// Work is the running work that such a handover waits for. It may be nil.
 	Work *drain.Tracker
+	// Drain is how long a stopping node waits for its work before it cancels it.
+	Drain time.Duration
 	// Ended is told of a restart that is over, by the node that drove it last.
 	Ended func(api.RollingRestart)
 	Log   *slog.Logger

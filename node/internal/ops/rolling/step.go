@@ -137,16 +137,18 @@ func (d *driver) heedOnline(ctx context.Context, s *api.RestartStep) error {
 // restart tells a node to restart until another process answers.
 func (d *driver) restart(ctx context.Context, s *api.RestartStep, seen api.Node) error {
 	gone, old := !answers(seen), seen.Started.Equal(s.Before)
+	limit := d.restartLimit()
+	late := time.Since(s.Since) > limit
 	switch {
 	case !gone && !old && d.isHandover(s, seen) && d.cfg.Handover.SwitchError() != "":
 		return d.fail(ctx, s, "the previous process continues: "+d.cfg.Handover.SwitchError())
 	case !gone && !old:
 		enter(s, api.StepReturning)
 		return d.saveNews(ctx, s, seen)
-	case d.late(s) && gone:
-		return d.fail(ctx, s, fmt.Sprintf("it did not come back within %s (%s); it remains %s", d.wait(), cmp.Or(seen.Why, seen.State), stays(s)))
-	case d.late(s):
-		return d.fail(ctx, s, fmt.Sprintf("it did not exit within %s; it remains %s", d.wait(), stays(s)))
+	case late && gone:
+		return d.fail(ctx, s, fmt.Sprintf("it did not come back within %s (%s); it remains %s", limit, cmp.Or(seen.Why, seen.State), stays(s)))
+	case late:
+		return d.fail(ctx, s, fmt.Sprintf("it did not exit within %s; it remains %s", limit, stays(s)))
 	case gone || time.Since(d.told) < tellAgain:
 		return d.saveNews(ctx, s, seen)
 	}

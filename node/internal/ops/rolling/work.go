@@ -22,6 +22,14 @@ func (d *driver) isIdle(n api.Node) bool {
 	return answers(n) && !n.Ready && n.InFlight == 0 && finished
 }
 
+// restartLimit is how long a node may take to stop and start. An interrupted node first waits for its work.
+func (d *driver) restartLimit() time.Duration {
+	if d.now.Interrupt {
+		return d.wait() + d.cfg.Drain
+	}
+	return d.wait()
+}
+
 // stillBusy says why a node was not restarted.
 func (d *driver) stillBusy(n api.Node) string {
 	if d.now.Interrupt || n.Work == nil || n.Work.Count == 0 {

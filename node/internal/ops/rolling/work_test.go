@@ -59,6 +59,17 @@ func TestRestartWithRunningWork(t *testing.T) {
 	}
 }
 
+func TestInterruptedNodeHasTimeToCancelItsWork(t *testing.T) {
+	t.Parallel()
+	d := &driver{Restarts: New(Config{Drain: 30 * time.Second})}
+	d.now.TimeoutSeconds = 10
+	waiting := d.restartLimit()
+	d.now.Interrupt = true
+	if interrupted := d.restartLimit(); waiting != 10*time.Second || interrupted != 40*time.Second {
+		t.Errorf("the limits are %s, and %s with interrupt", waiting, interrupted)
+	}
+}
+
 type countingHandover struct {
 	fleet *fleet
 	calls atomic.Int64
