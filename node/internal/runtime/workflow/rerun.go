@@ -38,7 +38,7 @@ func (m *Runner) rerun(ctx context.Context, r *run, a action, hash string) (warn
 	if err != nil {
 		return nil, odb.Errorf(odb.Unavailable, "rerun", r.ID, "%w", err)
 	}
-	if r.endedAt().Before(restored) { // a restore pauses only open runs
+	if r.Confirm || r.endedAt().Before(restored) { // a restore pauses only open runs
 		r.Confirm = true
 		warnings = append(warnings, restoredRerunWarning)
 	}
