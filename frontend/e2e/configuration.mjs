@@ -26,7 +26,7 @@ export default async function configuration(kit) {
     await page.locator('.entry').waitFor({ state: 'detached' })
     assert.match(page.url(), /to=2020-01-31/)
     await button('Clear filters').click()
-    await page.locator('.entry', { hasText: 'install the demo' }).first().waitFor()
+    await page.locator('.entry', { hasText: 'Demo installed' }).first().waitFor()
     await look('configuration-history')
   })
   await step('any two revisions are compared, object by object', async () => {

@@ -79,7 +79,7 @@ async function configure({ page, step, look, at, api, heading, button, field, ro
   await step('a built-in rule is customized', async () => {
     await deployCaller(api)
     await at('/alert-rules')
-    await row(/connection-down.*After 30 s/).getByRole('link', { name: 'Customize' }).click()
+    await row(/^Connection down.*After 30 s/).getByRole('link', { name: 'Customize' }).click()
     await field('/for').fill('1s')
     await button('Review and save').click()
     await button('Save').click()
@@ -87,7 +87,7 @@ async function configure({ page, step, look, at, api, heading, button, field, ro
     await at('/alert-rules')
     await heading('Alert rules')
     await row(/connection-down Customized.*Critical.*After 1 s/).getByRole('link', { name: 'Edit' }).waitFor()
-    await row(/job-late.*at least 5 min/).waitFor()
+    await row(/at least 5 min.*job-late/).waitFor()
     await look('alert-rules')
   })
 }

@@ -197,7 +197,7 @@ async function connection({ page, step, look, at, api, button, row, create }) {
     await step('the list of connections shows their targets', async () => {
       await at('/d/outgoing')
       await row(`o.partner Healthy HTTP ${url}`).waitFor()
-      await row('o.db Healthy SQL database sqlite: o.db').waitFor()
+      await row('o.db Healthy SQL database SQLite: o.db').waitFor()
       await row('o.inbox Healthy Local folder o-inbox').waitFor()
       await look('connection-list')
     })

@@ -35,7 +35,7 @@ export default async function outcomes({ page, step, look, at, api, row }) {
     await page.getByText('No unknown outcomes').waitFor()
   })
   await step('correcting the result continues the message, and is audited', async () => {
-    await page.getByText('All idempotency keys').click()
+    await page.getByText('All operations', { exact: true }).click()
     await row(/pay\/A1/).getByRole('button', { name: 'Correct result' }).click()
     await page.getByLabel('Result (JSON)').fill('{"charge": 17}')
     await look('outcomes-settle')

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 
 export default async function screens(kit) {
   const { page, step, look, at, button, heading } = kit
-  for (const [path, name, text] of [['/services', 'Services', 'rates.convert'], ['/nodes', 'Nodes', 'Healthy'], ['/history', 'History', 'install the demo'], ['/audit', 'Audit log', 'claim'], ['/accounts', 'Accounts', 'admin']]) {
+  for (const [path, name, text] of [['/services', 'Services', 'rates.convert'], ['/nodes', 'Nodes', 'Healthy'], ['/history', 'History', 'Demo installed'], ['/audit', 'Audit log', 'claim'], ['/accounts', 'Accounts', 'admin']]) {
     await step(`${name} shows what is there`, async () => {
       await at(path)
       await heading(name)

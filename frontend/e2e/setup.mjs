@@ -116,6 +116,7 @@ async function restore(kit, startHost, { first, second }) {
   await step('the backup is restored onto a new host, which takes over the saved cluster', async () => {
     await cli(kit, first, 'backup', '--to', backup, '--no-verify')
     await kit.on((await savedDepot(kit)).id, () => kit.at('/backup'))
+    await page.getByText('Restore with the command line').click()
     await page.getByText('signalbox restore cluster.sbx --odb replicated --paused').waitFor()
     if (!kit.short) await look('backup-restore')
     await page.getByRole('link', { name: 'Restore onto a waiting host' }).click()

@@ -30,7 +30,7 @@ export default async function upgrade(kit) {
 
   await step('without a trusted key, the screen says why no upgrade is possible', async () => {
     await at('/upgrade')
-    await page.getByText('no signing key is trusted').first().waitFor()
+    await page.getByText('No trusted signing key').waitFor()
   })
 
   const cluster = await kit.cluster({ demo: false, env: { SIGNALBOX_UPGRADE_KEYS: trusted.key } })

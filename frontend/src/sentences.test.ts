@@ -9,6 +9,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'shared/activity/example.ts': 'an example in the description of a schema',
   'shared/changes/documents.ts': 'the file, document and line at the start of a validation error',
   'shared/form/helpParts.ts': 'the format of help tags',
+  'shared/form/helpText.ts': 'a term in help that is displayed',
   'shared/ui/phrases.ts': 'the translation of a sentence that is displayed; its test compares each with the Go source',
   'shared/ui/readable.ts': 'a command line in a sentence that is displayed',
 }

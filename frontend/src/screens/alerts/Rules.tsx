@@ -2,6 +2,7 @@
 import { Button } from '@mantine/core'
 import { may } from '../../api/role'
 import type { AlertRule, Cluster } from '../../api/types'
+import { choiceLabel } from '../../shared/form/choices'
 import { conditions } from '../../shared/health/describe'
 import { type SortedColumn, SortedTable } from '../../shared/list/SortedTable'
 import { href } from '../../shared/router/router'
@@ -31,11 +32,14 @@ export default function Rules({ cluster }: { cluster: Cluster }) {
 }
 
 const columns = (): SortedColumn<AlertRule>[] => [
-  { id: 'name', title: t('column.name'), value: (rule) => rule.name },
+  { id: 'name', title: t('column.name'), value: titleOf },
   { id: 'condition', title: t('alerts.rules.condition'), value: conditionText },
   { id: 'severity', title: t('alerts.rules.severity'), value: (rule) => rule.severity },
   { id: 'fires', title: t('alerts.rules.fires'), value: (rule) => (rule.disabled || rule.no_alert ? undefined : rule.for_seconds) },
 ]
+
+/** A built-in rule's name is a code, so its condition names it. */
+const titleOf = (rule: AlertRule): string => (rule.defined ? rule.name : choiceLabel('alert.condition', rule.condition))
 
 function conditionText(rule: AlertRule): string {
   const { threshold = 0 } = rule
@@ -62,7 +66,7 @@ function RuleRow({ cluster, rule }: { cluster: Cluster; rule: AlertRule }) {
   return (
     <tr>
       <td>
-        {rule.defined ? <a href={href(definition)}>{name}</a> : name}{' '}
+        {rule.defined ? <a href={href(definition)}>{name}</a> : <span title={name}>{titleOf(rule)}</span>}{' '}
         {rule.defined && rule.built_in && <span className="badge" data-tone="accent">{t('form.customized')}</span>}
       </td>
       <td>

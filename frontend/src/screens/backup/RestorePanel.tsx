@@ -18,14 +18,17 @@ export function RestorePanel({ cluster }: { cluster: Cluster }) {
       <div className="box warn" style={{ maxWidth: 760 }}>{t('restore.warn')}</div>
       <p>{t('restore.help')}</p>
       {!isNodeConsole && <p><Button variant="default" component="a" href={href(['setup'], { action: 'restore' })}>{t('restore.wizard')}</Button></p>}
-      <p>{t(isNodeConsole ? 'restore.commands' : 'restore.commands.instead')}</p>
-      <Shown of={status}>
-        {({ odb }) => (
-          <ol style={{ maxWidth: 760, paddingLeft: 'var(--sb-5)' }}>
-            {restoreSteps(odb.kind).map(([text, words]) => <li key={text} style={{ marginBottom: 'var(--sb-2)' }}>{t(text)}<CopyCommand open words={words} /></li>)}
-          </ol>
-        )}
-      </Shown>
+      <details className="fold">
+        <summary>{t('restore.commands.show')}</summary>
+        <p>{t(isNodeConsole ? 'restore.commands' : 'restore.commands.instead')}</p>
+        <Shown of={status}>
+          {({ odb }) => (
+            <ol style={{ maxWidth: 760, paddingLeft: 'var(--sb-5)' }}>
+              {restoreSteps(odb.kind).map(([text, words]) => <li key={text} style={{ marginBottom: 'var(--sb-2)' }}>{t(text)}<CopyCommand open words={words} /></li>)}
+            </ol>
+          )}
+        </Shown>
+      </details>
     </Panel>
   )
 }

@@ -10,6 +10,7 @@ import { SourceChanges } from '../../shared/changes/SourceChanges'
 import { withShortHashes } from '../../shared/changes/versions'
 import type { Field } from '../../shared/form/model'
 import { pointerTitle } from '../../shared/form/titles'
+import { actorLabel, revisionReason } from '../../shared/ui/recorded'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -83,8 +84,8 @@ function Entry({ cluster, fields, revision, open, children }: Pick<Props, 'clust
       <summary>
         <strong>{t('history.revision', { n: revision.revision })}</strong>
         <span>{revision.changes.map((change) => t(`op.${change.op}`)).join(', ')}</span>
-        <span className="grow cut quiet">{revision.reason}</span>
-        <span>{revision.actor}</span>
+        <span className="grow cut quiet">{revisionReason(revision)}</span>
+        <span>{actorLabel(revision.actor)}</span>
         <Ago at={revision.at} />
       </summary>
       <div>

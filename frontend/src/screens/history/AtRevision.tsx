@@ -9,8 +9,9 @@ import { href } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
-import { definitionLabel } from '../../shared/ui/kinds'
+import { definitionLabel, kindName } from '../../shared/ui/kinds'
 import { PageHeader } from '../../shared/ui/PageHeader'
+import { actorLabel, revisionReason } from '../../shared/ui/recorded'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { unsealed } from '../../shared/values/diff'
@@ -20,7 +21,7 @@ import { Inside } from './History'
 import { useRevision, useStateAt } from './queries'
 
 const id = (row: Definition) => row.id
-const text = (row: Definition) => row.kind + '/' + row.name + ' ' + JSON.stringify(row.spec)
+const text = (row: Definition) => `${kindName(row.kind)} ${row.kind}/${row.name} ${JSON.stringify(row.spec)}`
 
 export default function AtRevision({ cluster, revision }: { cluster: Cluster; revision: number }) {
   const state = useStateAt(cluster.id, revision)
@@ -33,7 +34,7 @@ export default function AtRevision({ cluster, revision }: { cluster: Cluster; re
   return (
     <div className="page full">
       <PageHeader
-        title={t('state.title', { n: revision })} help={about.data && <>{about.data.actor}, <At at={about.data.at} />{about.data.reason && ` · ${about.data.reason}`}</>}
+        title={t('state.title', { n: revision })} help={about.data && <>{actorLabel(about.data.actor)}, <At at={about.data.at} />{about.data.reason && ` · ${revisionReason(about.data)}`}</>}
         menu={[
           { title: t('history.compareNow'), to: href(['c', cluster.id, 'history', 'compare'], { from: String(revision) }) },
           may(cluster, 'developer') && { title: t('history.go'), run: () => setBack(true), danger: true },
@@ -69,7 +70,7 @@ export default function AtRevision({ cluster, revision }: { cluster: Cluster; re
 
 function columnsOf(kinds: string[], show: (row: Definition) => void): ShownColumn<Definition>[] {
   return [
-    { id: 'kind', title: t('column.kind'), standard: true, width: 120, options: kinds, value: (row) => row.kind },
+    { id: 'kind', title: t('column.kind'), standard: true, width: 120, options: kinds.map(kindName), value: (row) => kindName(row.kind) },
     { id: 'name', title: t('column.name'), standard: true, value: (row) => row.name, show: (row) => <button type="button" className="link" onClick={() => show(row)}>{row.name}</button> },
     { id: 'version', title: t('column.version'), standard: true, align: 'right', width: 80, value: (row) => row.version },
     { id: 'revision', title: t('state.changedIn'), standard: true, align: 'right', width: 140, value: (row) => row.revision },

@@ -8,6 +8,7 @@ import { RollBack } from '../../shared/changes/RollBack'
 import { FilterBar } from '../../shared/list/FilterBar'
 import { href, replace, type Route } from '../../shared/router/router'
 import { PageHeader } from '../../shared/ui/PageHeader'
+import { actorLabel, revisionReason } from '../../shared/ui/recorded'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -59,7 +60,7 @@ function About({ cluster, revision }: { cluster: Cluster; revision: number }) {
   return (
     <span>
       <a href={href(['c', cluster.id, 'history', String(revision)])}><strong>{t('history.revision', { n: revision })}</strong></a>
-      {one.data && <span className="quiet"> {one.data.actor}, <Ago at={one.data.at} />{one.data.reason && ` · ${one.data.reason}`}</span>}
+      {one.data && <span className="quiet"> {actorLabel(one.data.actor)}, <Ago at={one.data.at} />{one.data.reason && ` · ${revisionReason(one.data)}`}</span>}
     </span>
   )
 }

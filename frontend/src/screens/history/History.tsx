@@ -14,6 +14,7 @@ import { FilterBar } from '../../shared/list/FilterBar'
 import { href, replace, type Route } from '../../shared/router/router'
 import { definitionLabel, kindName } from '../../shared/ui/kinds'
 import { PageHeader } from '../../shared/ui/PageHeader'
+import { actorLabel, originLabel, revisionReason } from '../../shared/ui/recorded'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -90,9 +91,9 @@ function Entry({ cluster, revision, picked, newest, onPick, onBack }: EntryProps
       <details className="entry grow" open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
         <summary>
           <strong>{t('history.revision', { n: revision.revision })}</strong>
-          <span className="grow cut">{revision.reason || <span className="quiet">{t('history.noReason')}</span>}</span>
+          <span className="grow cut">{revisionReason(revision) || <span className="quiet">{t('history.noReason')}</span>}</span>
           <span className="quiet cut what">{what(revision.changes)}</span>
-          <span className="cut who">{revision.actor}{revision.source && <span className="quiet"> · {revision.source}</span>}</span>
+          <span className="cut who">{actorLabel(revision.actor)}{revision.source && <span className="quiet"> · {originLabel(revision.source)}</span>}</span>
           <Ago at={revision.at} />
         </summary>
         {open && (

@@ -1,6 +1,7 @@
 // Everything that happened to one business key, on all nodes and oldest first.
 import { Button } from '@mantine/core'
 import type { Cluster, Message, Span, Timeline } from '../../api/types'
+import { transportLabel } from '../../shared/form/choices'
 import { LifeCycleMark } from '../../shared/messages/LifeCycle'
 import { errorText, OutcomeMark, titleOf } from '../../shared/messages/words'
 import { messagesAt, runAt, traceAt } from '../../shared/router/behind'
@@ -49,7 +50,7 @@ function Step({ cluster, message, calls }: { cluster: Cluster; message: Message;
   const { at, attempt = 1, error } = message
   const isStep = message.run !== undefined && message.service !== message.workflow
   const facts = [message.resent && t('trace.resend'), message.corrected_by && `${t('correct.by')} ${message.corrected_by}`,
-    attempt > 1 && t('trace.attempt', { n: attempt }), message.transport, message.service, message.node, took(message.took_ms)]
+    attempt > 1 && t('trace.attempt', { n: attempt }), transportLabel(message.transport), message.service, message.node, took(message.took_ms)]
   return (
     <li>
       <time className="small" dateTime={at} title={at}>{timeAs(at, { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })}</time>

@@ -9,7 +9,7 @@ export const keysText = ({ keys = [] }: Message): string => keys.map(({ name, va
 export function Keys({ cluster, message: { keys = [], more_keys: more, dropped_keys: dropped } }: { cluster: Cluster; message: Message }) {
   return (
     <span className="business-keys">
-      {keys.map(({ name, value }) => <span key={`${name}=${value}`}><span className="quiet">{name}</span> <a href={keyAt(cluster.id, `${name}=${value}`)}>{value}</a></span>)}
+      {keys.map(({ name, value }) => <span key={`${name}=${value}`}><span className="quiet">{name === 'run' ? t('workflows.run') : name}</span> <a href={keyAt(cluster.id, `${name}=${value}`)}>{value}</a></span>)}
       {!!more && <span className="quiet">{t('businessKeys.more', { n: more })}</span>}
       {!!dropped && <span className="warn-text">{t('businessKeys.dropped', { n: dropped })}</span>}
     </span>

@@ -4,6 +4,7 @@ import { Button } from '@mantine/core'
 import { useMemo, useState } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, Message, MessageQuery } from '../../api/types'
+import { transportLabel } from '../../shared/form/choices'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { useActions } from '../../shared/router/actions'
 import { messagesAt, traceAt } from '../../shared/router/behind'
@@ -128,7 +129,7 @@ function columnsOf(hasKeys: boolean): ShownColumn<Message>[] {
     { id: 'error', title: t('messages.error'), standard: true, least: 150, value: (row) => row.error, show: (row) => <span className={'message-error ' + (row.outcome === 'failed' && !row.resolved ? '' : 'quiet')} title={row.error}>{failureText(row)}</span> },
     plain('node', t('column.node'), 88, (row) => row.node),
     plain('channel', t('messages.channel'), 140, (row) => row.channel),
-    plain('transport', t('messages.transport'), 96, (row) => row.transport),
+    plain('transport', t('messages.transport'), 96, (row) => transportLabel(row.transport)),
     { id: 'place', title: t('messages.place'), width: 150, value: (row) => row.place, show: (row) => row.place && <code>{row.place}</code> },
     plain('user', t('messages.user'), 110, (row) => row.user),
     plain('client', t('messages.client'), 130, (row) => row.client),

@@ -7,6 +7,7 @@ import { useServices } from '../../api/queries'
 import { may, sees } from '../../api/role'
 import { useTodo } from '../../api/todo'
 import type { Cluster, Message, Trace } from '../../api/types'
+import { transportLabel } from '../../shared/form/choices'
 import { Failure } from '../../shared/health/Failure'
 import { failedSourceAt, fixAt } from '../../shared/messages/fix'
 import { useTrace } from '../../shared/messages/queries'
@@ -32,6 +33,7 @@ import { ResendDialog } from '../../shared/messages/Resend'
 import { Timeline } from './Timeline'
 import { causeOf } from './timeline'
 import { errorText, failureText, kindText, OutcomeMark, runText, titleOf } from '../../shared/messages/words'
+import { Original } from '../../shared/ui/Cause'
 
 export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: string; chosen: string | undefined }) {
   const trace = useTrace(cluster, cid)
@@ -149,8 +151,8 @@ function Facts({ cluster, message: of }: { cluster: Cluster; message: Message })
       {fact(t('messages.outcome'), <><OutcomeMark outcome={of.outcome} status={of.status} records={of.records} /> {t('trace.within', { took: took(of.took_ms) })} {of.slow && <b className="warn-text">{t('messages.slow')}</b>} <LifeCycleMark message={of} /></>)}
       {fact(t('messages.at'), <><At at={of.at} /> <span className="quiet"><Ago at={of.at} /></span></>)}
       {fact(t('column.node'), <a href={href(['c', cluster.id, 'nodes', of.node])}>{of.node}</a>)}
-      {fact(t('messages.transport'), <>{of.transport} {of.channel && definition('channel', of.channel)} {of.source && (of.transport === 'scheduler' ? <a href={href(['c', cluster.id, 'jobs', of.source])}>{of.source}</a> : <code>{of.source}</code>)} {!!of.attempt && of.attempt > 1 && t('trace.attempt', { n: of.attempt })}</>)}
-      {of.service && fact(t('messages.service'), <><a href={href(['c', cluster.id, 'services', of.service])}>{of.service}</a> {of.version && <code className="quiet" title={of.version}>{of.version.slice(0, 12)}</code>}</>)}
+      {fact(t('messages.transport'), <>{transportLabel(of.transport)} {of.channel && definition('channel', of.channel)} {of.source && (of.transport === 'scheduler' ? <a href={href(['c', cluster.id, 'jobs', of.source])}>{of.source}</a> : <code>{of.source}</code>)} {!!of.attempt && of.attempt > 1 && t('trace.attempt', { n: of.attempt })}</>)}
+      {of.service && fact(t('messages.service'), <><a href={href(['c', cluster.id, 'services', of.service])}>{of.service}</a> <Original text={of.version && `${t('service.hash')} ${of.version.slice(0, 12)}`} /></>)}
       {(of.keys || !!of.dropped_keys) && fact(t('businessKeys.title'), <Keys cluster={cluster} message={of} />)}
       {(of.user || of.client) && fact(t('messages.user'), [of.user, of.client].filter(Boolean).join(', '))}
       {(of.bytes_in || of.bytes_out) && fact(t('balancer.bytes'), `${number(of.bytes_in ?? 0)}, ${number(of.bytes_out ?? 0)}`)}

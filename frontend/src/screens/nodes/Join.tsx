@@ -8,12 +8,14 @@ import { confirmed, may, sees } from '../../api/role'
 import type { Cluster, CreateJoinToken, JoinToken, NewJoinToken, Node, WaitingBox } from '../../api/types'
 import { DecideJoin } from '../../shared/nodes/DecideJoin'
 import { nodePath } from '../../shared/nodes/node'
+import { SingleHost } from '../../shared/nodes/SingleHost'
 import { href } from '../../shared/router/router'
 import { commandLine } from '../../shared/ui/command'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand, ShellLine } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { PageHeader } from '../../shared/ui/PageHeader'
+import { actorLabel, originLabel } from '../../shared/ui/recorded'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { type Key, number, t } from '../../text'
@@ -41,12 +43,11 @@ function Inside({ cluster }: { cluster: Cluster }) {
   const requests = useJoinRequests(cluster.id)
   const tokens = useJoinTokens(cluster.id)
   const topology = useTopology(cluster.id)
-  const odb = cluster.status?.status.odb
   const waiting = requests.data?.filter((one) => one.state === 'waiting') ?? []
   const came = topology.data?.nodes.filter((node) => Date.now() - Date.parse(node.joined) < fresh) ?? []
   return (
     <>
-      {odb?.kind === 'sqlite' && <div className="box warn">{t('join.sqlite')} <code>signalbox odb copy --to DSN</code></div>}
+      <SingleHost cluster={cluster} />
       {(waiting.length > 0 || requests.isError) && (
         <section aria-label={t('join.waiting')}>
           <h2 style={{ marginTop: 0 }}>{t('join.waiting')}</h2>
@@ -183,7 +184,7 @@ function Tokens({ cluster, tokens }: { cluster: Cluster; tokens: ReturnType<type
                 {list.map((token) => (
                   <tr key={token.id}>
                     <td className="mono">{token.id}</td><td>{state(token)}{token.approve && <> · {t('join.needsWord')}</>}</td>
-                    <td>{t('join.leftOf', { left: number(token.left), uses: number(token.uses) })}</td><td>{token.by}</td><td><At at={token.expires} /></td><td>{token.note}</td>
+                    <td>{t('join.leftOf', { left: number(token.left), uses: number(token.uses) })}</td><td>{actorLabel(token.by)}</td><td><At at={token.expires} /></td><td>{token.by === 'local' ? originLabel(token.note) : token.note}</td>
                     <td className="right">{may(cluster, 'admin') && <Button variant="default" size="compact-xs" aria-label={t('join.revokeOne', { id: token.id })} onClick={() => { revoke.reset(); setWanted(token) }}>{t('join.revoke')}</Button>}</td>
                   </tr>
                 ))}

@@ -6,6 +6,7 @@ import * as api from '../../api/operations'
 import { confirmed, may, sees } from '../../api/role'
 import { useStatus } from '../../api/status'
 import { CauseCode, type CheckReport, type Cluster, type Finding, type Status } from '../../api/types'
+import { databaseLabel } from '../../shared/form/choices'
 import { href } from '../../shared/router/router'
 import { Explained } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
@@ -37,7 +38,7 @@ export default function Odb({ cluster }: { cluster: Cluster }) {
             {now.odb.state === 'read-only' && <div className="box bad" role="alert"><Explained cause={now.odb.cause} text={now.odb.error} /></div>}
             <dl className="facts">
               <dt>{t('column.state')}</dt><dd><StateBadge state={now.odb.state} /> <For at={now.odb.since} /></dd>
-              <dt>{t('column.kind')}</dt><dd>{now.odb.kind}</dd>
+              <dt>{t('column.kind')}</dt><dd>{databaseLabel(now.odb.kind)}</dd>
               <dt>{t('odb.where')}</dt><dd><code>{now.odb.where}</code></dd>
               <dt>{t('column.revision')}</dt><dd>{number(now.revision)}</dd>
               {check.data && <Facts of={check.data} />}
@@ -151,10 +152,10 @@ function Merged({ cluster, findings }: { cluster: Cluster; findings: readonly Fi
 /** What works only on a database that no node uses, as a command. */
 function Reopen() {
   return (
-    <>
-      <h2>{t('odb.reopen')}</h2>
+    <details className="fold" style={{ marginTop: 'var(--sb-4)' }}>
+      <summary>{t('odb.reopen')}</summary>
       <p className="quiet">{t('odb.reopen.help')}</p>
       <div style={{ maxWidth: 760 }}><CopyCommand open words={['odb', 'reopen', '--odb', 'DSN', '--yes']} /></div>
-    </>
+    </details>
   )
 }

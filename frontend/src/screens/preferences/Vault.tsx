@@ -44,7 +44,7 @@ function Known({ now }: { now: Vault }) {
       <dl className="facts">
         <dt>{t('vault.kept')}</dt><dd>{now.kind && t(`vault.${now.kind}`)}{now.locked && <span className="tag" style={{ marginLeft: 'var(--sb-2)' }}>{t('vault.locked')}</span>}</dd>
       </dl>
-      <p className="quiet">{now.protects}</p>
+      {now.kind && <p className="quiet">{t(`vault.protects.${now.kind}`)}</p>}
       {now.problem && <div className="box warn"><Summarized summary={t('summary.vault')} text={now.problem} /></div>}
       {!now.keyring && <p className="quiet">{t('vault.noKeyring')}</p>}
       {!now.locked && <Move now={now} onMoved={told} />}

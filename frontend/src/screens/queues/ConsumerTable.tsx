@@ -1,6 +1,7 @@
 // The state of each consuming channel, with the reason if it is not up.
 import { Fragment } from 'react'
 import { CauseCode, type ChannelStatus, type ChannelSummary, type Cluster } from '../../api/types'
+import { transportLabel } from '../../shared/form/choices'
 import { type SortedColumn, SortedTable } from '../../shared/list/SortedTable'
 import { href } from '../../shared/router/router'
 import { Explained } from '../../shared/ui/Cause'
@@ -11,7 +12,7 @@ import { number, t } from '../../text'
 
 const columns = (): SortedColumn<ChannelSummary>[] => [
   { id: 'channel', title: t('messages.channel'), value: (one) => one.channel },
-  { id: 'transport', title: t('queues.transport'), value: (one) => one.transport },
+  { id: 'transport', title: t('queues.transport'), value: (one) => transportLabel(one.transport) },
   { id: 'state', title: t('column.state'), value: (one) => stateText(stateOf(one)) },
   { id: 'nodes', title: t('queues.nodes'), align: 'right', value: (one) => one.nodes.filter((node) => node.state === 'up').length },
   { id: 'processing', title: t('queues.processing'), align: 'right', value: (one) => one.in_flight },
@@ -29,7 +30,7 @@ export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: reado
           <Fragment key={one.channel}>
             <tr>
               <td><a href={href(['c', cluster.id, 'd', 'channel', one.channel])}>{one.channel}</a></td>
-              <td>{one.transport}</td>
+              <td>{transportLabel(one.transport)}</td>
               <td className="whole"><StateBadge state={stateOf(one)} /> {one.since && <span className="small quiet"><For at={one.since} /></span>}</td>
               <td className="right" title={one.nodes.map((node) => `${node.node}: ${stateText(stateOf(node))}`).join('\n')}>{one.nodes.filter((node) => node.state === 'up').length} / {one.nodes.length}</td>
               <td className="right">{number(one.in_flight)}</td>

@@ -5,6 +5,7 @@ import * as api from '../../api/operations'
 import type { Operation } from '../../api/request'
 import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
+import { transportLabel } from '../../shared/form/choices'
 import { PlainList } from '../../shared/list/PlainList'
 import { href } from '../../shared/router/router'
 import { newKindText } from '../../shared/ui/kinds'
@@ -34,7 +35,7 @@ export default function Queues({ cluster }: { cluster: Cluster }) {
         {({ channels, coverage }) => (
           <>
             <Missing coverage={coverage} />
-            <PlainList rows={channels} text={(one) => `${one.channel} ${one.transport}`} empty={empty(t('queues.consumers.none'))}>
+            <PlainList rows={channels} text={(one) => `${one.channel} ${transportLabel(one.transport)}`} empty={empty(t('queues.consumers.none'))}>
               {(found) => <ConsumerTable cluster={cluster} list={found} />}
             </PlainList>
           </>

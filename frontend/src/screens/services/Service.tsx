@@ -4,6 +4,7 @@ import { useServices } from '../../api/queries'
 import { may, sees } from '../../api/role'
 import type { Cluster, Service } from '../../api/types'
 import { Activity } from '../../shared/activity/Activity'
+import { choiceLabel } from '../../shared/form/choices'
 import { useTrace } from '../../shared/messages/queries'
 import { mappingFile } from '../../shared/packages/files'
 import { useSource } from '../../shared/packages/queries'
@@ -74,7 +75,7 @@ function Head({ cluster, service, position }: { cluster: Cluster; service: Servi
       help={(
         <>
           {service.doc && <div className="quiet">{service.doc}</div>}
-          <div className="quiet small">{service.engine} · {service.package} {service.hash && <code title={service.hash}>{service.hash.slice(0, 12)}</code>}</div>
+          <div className="quiet small">{choiceLabel('service.engine', service.engine)} · {service.package} {service.hash && <code title={service.hash}>{service.hash.slice(0, 12)}</code>}</div>
         </>
       )}
       menu={[

@@ -13,6 +13,7 @@ import { href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
+import { actorLabel } from '../../shared/ui/recorded'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -37,7 +38,7 @@ export function Versions({ cluster, service }: { cluster: Cluster; service: Serv
                 {list.map((one) => (
                   <tr key={one.hash} aria-current={one.current || undefined}>
                     <td><Checkbox aria-label={t('versions.pickOne', { hash: one.hash.slice(0, 12) })} checked={picked.includes(one.hash)} onChange={() => pick(one.hash)} /></td>
-                    <td><code title={one.hash}>{one.hash.slice(0, 12)}</code></td><td><Ago at={one.uploaded} /></td><td>{one.by}</td><td>{one.services.join(', ')}</td>
+                    <td><code title={one.hash}>{one.hash.slice(0, 12)}</code></td><td><Ago at={one.uploaded} /></td><td>{actorLabel(one.by)}</td><td>{one.services.join(', ')}</td>
                     <td>
                       <div className="row end">
                         {one.current ? <strong>{t('service.current')}</strong> : may(cluster, 'developer') && <Button variant="default" onClick={() => setBack(one)}>{t('service.back')}…</Button>}

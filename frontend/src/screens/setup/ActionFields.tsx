@@ -3,6 +3,7 @@ import { Autocomplete, Button, Checkbox, FileButton, PasswordInput, Radio, Selec
 import { useEffect, useRef } from 'react'
 import { useNodes } from '../../api/queries'
 import type { Cluster } from '../../api/types'
+import { SingleHost } from '../../shared/nodes/SingleHost'
 import { bytes, t } from '../../text'
 import { type FieldsProps, Setting } from './HostFields'
 
@@ -30,7 +31,7 @@ export function JoinFields({ clusters, forwarded, ...props }: FieldsProps & { cl
   return (
     <>
       {clusters.length > 0 && <Select readOnly={forwarded} label={t('column.cluster')} allowDeselect={false} data={choices} value={plan.cluster || byToken} onChange={(value) => change({ cluster: value === byToken ? '' : value ?? '' })} />}
-      {cluster?.status?.status.odb.kind === 'sqlite' && <div className="box warn" style={{ margin: 0 }}>{t('join.sqlite')} <code>signalbox odb copy --to DSN</code></div>}
+      {cluster && <SingleHost cluster={cluster} />}
       {!cluster && <PasswordInput label={t('setup.token')} description={t('setup.token.help')} autoComplete="off" value={plan.token} onChange={(event) => change({ token: event.currentTarget.value })} />}
       {plan.action === 'replace' && (cluster
         ? <FailedNode {...props} cluster={cluster} />

@@ -7,13 +7,13 @@ import { confirmed, may } from '../../api/role'
 import type { Cluster, UpgradeBinary, UpgradeMember } from '../../api/types'
 import { interruptField } from '../../shared/nodes/runningWork'
 import { InterruptChoice, UnknownWork } from '../../shared/nodes/Work'
-import { ServerText } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Panel } from '../../shared/ui/Panel'
 import { Failed, Shown } from '../../shared/ui/states'
 import { bytes, t } from '../../text'
+import { Obstacles } from './Obstacles'
 import { MemberName, Progress } from './Progress'
 import { inProgress, upgradeKey, uploadBinaries, useMembers, useUpgrade } from './queries'
 
@@ -40,6 +40,7 @@ function Idle({ cluster }: { cluster: Cluster }) {
     <Shown of={members}>
       {(all) => (
         <>
+          <Obstacles members={all} />
           <Members members={all} />
           {may(cluster, 'admin') && <Release cluster={cluster} members={all} />}
         </>
@@ -57,7 +58,7 @@ function Members({ members }: { members: UpgradeMember[] }) {
           {members.toSorted((a, b) => a.name.localeCompare(b.name)).map((member) => (
             <tr key={member.id}>
               <td><MemberName of={member} /></td><td>{member.version || '–'}</td><td>{member.platform || '–'}</td>
-              <td>{member.obstacle ? <div className="bad"><ServerText text={member.obstacle} /></div> : t('upgrade.possible')}</td>
+              <td>{member.obstacle ? <span className="warn-text">{t('upgrade.impossible')}</span> : t('upgrade.possible')}</td>
             </tr>
           ))}
         </tbody>

@@ -8,7 +8,7 @@ import { type RunFilter, runsAt } from '../../shared/router/behind'
 import { href, replace } from '../../shared/router/router'
 import { number, t } from '../../text'
 import { type Facet, facetsOf, reasons } from '../../shared/workflows/filter'
-import { reasonLabel, spaced, stateLabel } from '../../shared/workflows/labels'
+import { currentStepLabel, reasonLabel, stateLabel } from '../../shared/workflows/labels'
 
 const stateTones = new Map([['parked', 'down'], ['paused', 'unknown'], ['overdue', 'unknown']])
 
@@ -35,7 +35,7 @@ export function Filters({ cluster, workflows, filter }: { cluster: Cluster; work
       <dl className="facts run-facets">
         <Chips title={t('workflows.workflow')} facets={facets.workflow} chosen={workflow} label={String} onChange={(next) => put({ workflow: next, q })} />
         <Chips title={t('workflows.state')} facets={facets.state} chosen={state} label={stateLabel} tones={stateTones} onChange={(next) => put({ workflow, state: next, q })} />
-        <Chips title={t('workflows.currentStep')} facets={facets.step} chosen={step} label={spaced} onChange={(next) => put({ ...filter, step: next })} />
+        <Chips title={t('workflows.currentStep')} facets={facets.step} chosen={step} label={currentStepLabel} onChange={(next) => put({ ...filter, step: next })} />
       </dl>
     </>
   )

@@ -77,7 +77,7 @@ function Facts({ cluster, run }: { cluster: Cluster; run: WorkflowRunDetail }) {
       {fact(t('outcomes.column.started'), <><At at={run.started} /><span className="quiet">{run.channel}</span>{run.cid && <a href={traceAt(cluster.id, run.cid)}>{t('workflows.message')}</a>}</>)}
       {run.parent && fact(t('workflows.parent'), <><a href={runAt(cluster.id, run.parent.workflow, run.parent.id)}>{run.parent.id}</a><span className="quiet">{run.parent.workflow}</span></>)}
       {keys.length > 0 && fact(t('businessKeys.title'), keys.map((key) => <a key={key} href={keyAt(cluster.id, key)}>{key}</a>))}
-      {fact(t('service.hash'), <><a className="mono" href={source}>{run.hash.slice(0, 12)}</a>{run.actions.includes('migrate') && <span className="quiet">{t('workflows.otherVersion')}</span>}</>)}
+      {fact(t('service.hash'), <><a href={source} title={run.hash.slice(0, 12)}>{t('workflows.showCode')}</a>{run.actions.includes('migrate') && <span className="quiet">{t('workflows.otherVersion')}</span>}</>)}
     </dl>
   )
 }

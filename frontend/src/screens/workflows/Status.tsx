@@ -6,7 +6,7 @@ import { href } from '../../shared/router/router'
 import { Original, ServerText } from '../../shared/ui/Cause'
 import { copyText } from '../../shared/ui/copy'
 import { At, In } from '../../shared/ui/time'
-import { decisionOf, lookOf } from '../../shared/workflows/responses'
+import { decisionOf, isApproval, lookOf } from '../../shared/workflows/responses'
 import { optionalText, t } from '../../text'
 import type { Intent } from '../../shared/workflows/ActionDialog'
 import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered, retryingStep } from '../../shared/workflows/actions'
@@ -56,7 +56,7 @@ function Waiting(props: Props) {
   if (reason === 'not_started') return <div className="box warn"><strong>{reasonLabel(reason)}</strong><p>{t('workflows.notStarted.help')} {due && <At at={due} />}</p></div>
   return (
     <div className="box">
-      <strong>{awaits ? t('workflows.awaits', { names: awaits.join(', ') }) : t('workflows.sleeping')}</strong>
+      <strong>{awaits ? t(isApproval(awaits) ? 'workflows.awaitsApproval' : 'workflows.awaits', { names: awaits.join(', ') }) : t('workflows.sleeping')}</strong>
       {reason === 'approval' && <p className={ask ? 'run-ask' : 'quiet'}>{ask ?? t('workflows.ask.hidden')}</p>}
       <p>{due ? <>{t(awaits ? 'workflows.timeout' : 'workflows.continues')} <In at={due} /> · <At at={due} /></> : t('workflows.noTimeout')}</p>
       <div className="row wrap">

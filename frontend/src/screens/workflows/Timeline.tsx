@@ -4,6 +4,7 @@ import { createElement, memo } from 'react'
 import { writeJSON } from '../../api/json'
 import type { Cluster, WorkflowEvent, WorkflowRunDetail } from '../../api/types'
 import { runAt, traceAt } from '../../shared/router/behind'
+import { Original } from '../../shared/ui/Cause'
 import { currentLanguage, fill, optionalText, t, time, timeAs, took } from '../../text'
 import { needsDecision } from '../../shared/workflows/actions'
 import { spaced } from '../../shared/workflows/labels'
@@ -56,7 +57,7 @@ const Entry = memo(function Entry({ cluster, event }: { cluster: string; event: 
           {event.run && <a className="small push" href={runAt(cluster, event.service ?? '', event.run)}>{t('workflows.open')}</a>}
           {cid && <a className="small push" href={traceAt(cluster, cid)}>{t('workflows.message')}</a>}
         </div>
-        {key && isCall(event) && <div className="quiet small">{t('workflows.key')} <code>{key}</code></div>}
+        {key && isCall(event) && <div className="small"><Original text={`${t('workflows.key')} ${key}`} /></div>}
         {event.ask && <div className="run-ask">{event.ask}</div>}
         {error && <div className={tone === 'critical' ? 'bad-text' : 'quiet'}><RunError of={error} /></div>}
         <div className="run-values">

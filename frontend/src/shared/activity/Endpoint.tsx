@@ -68,7 +68,10 @@ function Curl({ cluster, channel, base, fromFile }: RequestProps) {
   return (
     <>
       <div className="command">
-        <pre tabIndex={0} aria-label={t('objects.curl')}>{command}</pre>
+        <details className="fold grow">
+          <summary>{t('objects.curl.show')}</summary>
+          <pre tabIndex={0} aria-label={t('objects.curl')}>{command}</pre>
+        </details>
         <Button variant="default" onClick={() => void copyText(command)}>{t('objects.copyCurl')}</Button>
       </div>
       {incomplete && <p className="quiet small">{t('objects.incomplete')}</p>}

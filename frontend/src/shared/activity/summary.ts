@@ -1,5 +1,6 @@
 // One-line descriptions of channels and connections.
 import { getAt } from '../../api/pointer'
+import { choiceLabel, transportLabel } from '../form/choices'
 
 function reader(spec: unknown) {
   return (...path: string[]): string => [getAt(spec, path) ?? []].flat().map(String).join(', ')
@@ -7,13 +8,13 @@ function reader(spec: unknown) {
 
 const joined = (separator: string, ...parts: string[]) => parts.filter(Boolean).join(separator)
 
-/** Where a channel's messages come from, such as "POST /orders" or "file: inbox *.csv". */
+/** Where a channel's messages come from, such as "POST /orders" or "Files: inbox *.csv". */
 export function sourceOf(spec: unknown): string {
   const at = reader(spec)
   const transport = at('transport') || 'http'
   if (transport === 'http') return `${at('method') || 'GET'} ${at('path')}`
   const detail = ['pattern', 'name', 'queue', 'topics', 'table', 'folder'].map((field) => at(transport, field)).find(Boolean) ?? ''
-  return joined(': ', transport, joined(' ', at('connection'), detail))
+  return joined(': ', transportLabel(transport), joined(' ', at('connection'), detail))
 }
 
 /** What a connection leads to. A URL loses its query, which can hold credentials. */
@@ -24,7 +25,7 @@ export function targetOf(spec: unknown): string {
   if (at('url')) return at('url').replace(/\?.*/s, '')
   if (at(type, 'serial', 'device')) return joined(': ', at(type, 'serial', 'node'), at(type, 'serial', 'device'))
   if (type === 'folder') return at('folder', 'root') || '.'
-  if (type === 'sql') return `${at('driver') || 'postgres'}: ${joined('/', server, at('database'))}`
+  if (type === 'sql') return `${choiceLabel('outgoing.driver', at('driver') || 'postgres')}: ${joined('/', server, at('database'))}`
   return joined('/', server || at(type, 'brokers'), at(type, 'bucket'), (at(type, 'folder') || at(type, 'prefix')).replace(/^\//, ''))
 }
 

@@ -1,6 +1,7 @@
 // How the outgoing connections are, a card each.
 import type { Cluster, Connection } from '../../api/types'
 import { t } from '../../text'
+import { choiceLabel } from '../form/choices'
 import { href } from '../router/router'
 import { causeText, Summarized } from '../ui/Cause'
 import { StateBadge } from '../ui/Status'
@@ -13,7 +14,7 @@ export function ConnectionCards({ cluster, list }: { cluster: Cluster; list: rea
       {list.map((one) => (
         <a className="card" key={one.name} href={href(['c', cluster.id, 'd', 'outgoing', one.name])}>
           <div className="row"><strong className="grow cut">{one.name}</strong>{one.enabled ? <StateBadge state={one.throttled_until && one.state !== 'down' ? 'throttled' : one.state} /> : <span className="quiet">{t('overview.disabled')}</span>}</div>
-          <div className="quiet small">{one.type} · <For at={one.since} /></div>
+          <div className="quiet small">{choiceLabel('outgoing.type', one.type)} · <For at={one.since} /></div>
           {one.down_on && <div className="small">{t('partner.downOn', { nodes: one.down_on.join(', ') })}</div>}
           {one.error && (one.state === 'up' ? <div className="quiet small"><LastError connection={one} /></div> : <div className="small bad-text"><Summarized summary={causeText(one.cause) ?? t('summary.connection')} text={one.error} /></div>)}
         </a>

@@ -12,7 +12,7 @@ import { inputId, useForm } from './context'
 import { Fold } from './Fold'
 import './form.css'
 import { Help } from './Help'
-import { withTitles } from './helpText'
+import { withAppTerms, withTitles } from './helpText'
 import { Input } from './Input'
 import { selectedHelp } from './labels'
 import { isAdvanced, isRequired, matching, type Placed, visibleFields } from './layout'
@@ -118,7 +118,7 @@ export function One(placed: Placed) {
   const value = getAt(spec, at)
   const changed = !same(value, getAt(stored, at))
   const id = inputId(form, at)
-  const help = withTitles(selectedHelp(field, spec, at, placed.chooser), placed.scope)
+  const help = withTitles(withAppTerms(selectedHelp(field, spec, at, placed.chooser)), placed.scope)
   const input = <Value field={field} at={at} id={id} />
   const composed = field.type === 'list' || field.type === 'map'
   return (

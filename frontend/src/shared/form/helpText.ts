@@ -17,6 +17,9 @@ export function withTitles(help: string, scope: readonly (readonly Field[])[]): 
   })
 }
 
+/** Replaces the terms of the command line with the app's. */
+export const withAppTerms = (help: string): string => help.replaceAll('the ODB', 'the cluster’s database').replaceAll('signalbox logs', 'the page “Logs”')
+
 /** The number of characters that fit on one line of a form. */
 const lineLength = 110
 

@@ -2,15 +2,13 @@
 // text/forms, and node/tests/reference checks them against every kind. What they lack, such as a
 // field of a newer cluster, keeps the server's text.
 import { getAt, type Path } from '../../api/pointer'
-import { currentLanguage, type Language } from '../../text'
-import choiceCatalog from '../../text/forms/choices.json'
+import { currentLanguage } from '../../text'
 import german from '../../text/forms/german.json'
 import helpCatalog from '../../text/forms/help.json'
+import { choices } from './choices'
 import { splitHelp } from './helpParts'
 import type { Field } from './model'
 
-/** The labels of values, or "verbatim" for standard names such as HS256. */
-const choices = new Map<string, string | Record<string, Record<Language, string>>>(Object.entries(choiceCatalog))
 /** Help by the kind's type. A key lists types with commas, and * stands for the others. */
 const typeHelp = new Map<string, Record<string, string>>(Object.entries(helpCatalog))
 const translations = new Map<string, string>(Object.entries(german))

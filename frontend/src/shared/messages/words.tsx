@@ -1,6 +1,7 @@
 // Outcomes of messages, and what is done for them: told by a sign and a word, not by colour alone.
 import type { Message } from '../../api/types'
 import { type Key, t } from '../../text'
+import { runLabel } from '../ui/recorded'
 import { StatusBadge, type Tone } from '../ui/Status'
 import './messages.css'
 
@@ -33,7 +34,7 @@ export const kindText = (kind: string): string => (kinds[kind] ? t(kinds[kind]) 
 export function titleOf(of: Pick<Message, 'method' | 'path' | 'channel' | 'service' | 'transport' | 'source'>): string {
   if (of.path) return [of.method, of.path].filter(Boolean).join(' ')
   if (of.transport === 'scheduler' && of.source) return t('messages.job', { name: of.source })
-  if (of.transport === 'workflow' && of.source) return of.source
+  if (of.transport === 'workflow' && of.source) return runLabel(of.source)
   const file = of.transport === 'file' && of.source?.split('/')[0]
   return file ? `${file} (${of.channel})` : (of.channel ?? of.service ?? of.transport)
 }

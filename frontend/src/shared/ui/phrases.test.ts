@@ -25,6 +25,15 @@ test.each([
   expect(phraseText(before + text + names)).toMatch(new RegExp(`^[A-Z].*${names}$`))
 })
 
+test.each([
+  ['node/internal/platform/binstore/signature.go', 'no signing key is trusted; ', "on this member's host, add the public key to upgrade_keys in node.toml (SIGNALBOX_UPGRADE_KEYS for a witness) and restart it"],
+  ['node/internal/platform/binstore/signature.go', 'remote upgrades are disabled (upgrade_keys is none)'],
+  ['node/internal/ops/rolling/upgrades.go', 'it has not started yet, or its release has no remote upgrades and must be upgraded on its host'],
+])('%s: the obstacle "%s" is translated', (file, ...parts) => {
+  for (const part of parts) expect(readFileSync(`../${file}`, 'utf8')).toContain(`"${part}"`)
+  expect(phraseText(parts.join(''))).toMatch(/^[A-Z][^_]*$/)
+})
+
 test('a sentence with a further fact is not translated', () => {
   expect(phraseText('is required with a password')).toBeUndefined()
 })

@@ -14,6 +14,9 @@ const phrases: readonly (readonly [RegExp, Key])[] = [
   [/^these steps have no undo, and happen a second time: (?<names>.+)$/, 'phrase.rerun.steps'],
   [/^these children start again, and repeat whatever was not undone: (?<names>.+)$/, 'phrase.rerun.children'],
   [/^earlier signals do not count, and must be sent again with new IDs: (?<names>.+)$/, 'phrase.rerun.signals'],
+  [/^no signing key is trusted; on this member's host, add the public key to [^;]* and restart it$/, 'phrase.upgrade.noKey'],
+  [/^remote upgrades are disabled \(upgrade_keys is none\)$/, 'phrase.upgrade.disabled'],
+  [/^it has not started yet, or its release has no remote upgrades and must be upgraded on its host$/, 'phrase.upgrade.older'],
 ]
 
 /** Returns undefined for any other sentence. */

@@ -2,6 +2,7 @@
 import type { WorkflowEvent, WorkflowRun } from '../../api/types'
 import { StatusBadge, type Tone } from '../ui/Status'
 import { optionalText, t } from '../../text'
+import { isApproval } from './responses'
 
 const tones: Readonly<Record<string, Tone>> = { running: 'running', waiting: 'waiting', parked: 'critical', paused: 'paused', done: 'ok', failed: 'warning' }
 
@@ -11,6 +12,9 @@ export const reasonLabel = (reason: string): string => optionalText(`workflows.r
 
 /** Separates the names of signals or parallel steps with spaces. */
 export const spaced = (names = ''): string => names.replace(/, ?/g, ', ')
+
+/** A run's current step, which is the list of signals while it waits. */
+export const currentStepLabel = (step = ''): string => (isApproval(step.split(/, ?/)) ? t('workflows.approval') : spaced(step))
 
 export const stepLabel = ({ kind, name = '' }: WorkflowEvent): string => t(kind === 'undo' ? 'workflows.event.undo' : 'workflows.event.step', { name })
 

@@ -21,9 +21,13 @@ const decisions = [
   ['workflows.decision.reject', ['abgelehnt', 'ablehnen', 'decline', 'declined', 'denied', 'deny', 'reject', 'rejected']],
 ] as const
 
+const keyOf = (name: string) => decisions.find(([, names]) => names.some((one) => one === name.toLowerCase()))?.[0]
+
+/** Whether the signals are exactly one that approves and one that rejects. */
+export const isApproval = (signals: readonly string[]): boolean => signals.length === 2 && decisions.every(([key]) => signals.some((one) => keyOf(one) === key))
+
 /** Approve or Reject for a common signal name. Returns undefined for other names, and if two of `all` would have the same label. */
 export function decisionOf(signal: string, all: readonly string[] = []): string | undefined {
-  const keyOf = (name: string) => decisions.find(([, names]) => names.some((one) => one === name.toLowerCase()))?.[0]
   const key = keyOf(signal)
   return key && !all.some((other) => other !== signal && keyOf(other) === key) ? t(key) : undefined
 }

@@ -57,6 +57,7 @@ export const nodes = {
   'join.revokeOne': 'Token {id} widerrufen',
   'join.same': 'Zeigt der Bildschirm des Rechners diesen Code?',
   'join.sqlite': 'Dieser Cluster hat seine ODB in einer Datei (SQLite) und nimmt deshalb nur Knoten desselben Rechners auf. Für Knoten auf anderen Rechnern ziehen Sie sie zuerst auf einen Datenbankserver um:',
+  'join.sqlite.migrate': 'Datenbank migrieren',
   'join.step.heard': 'vom Cluster gehört',
   'join.step.joined': 'zugelassen',
   'join.step.level': 'auf der neuesten Revision',

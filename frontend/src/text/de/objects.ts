@@ -18,6 +18,7 @@ export const objects = {
   'objects.credential.skipped': 'Übersprungen, weil eine weitere abgelehnte Anmeldung das Konto sperren könnte.',
   'objects.credential.test': 'Zugangsdaten testen',
   'objects.curl': 'curl-Befehl',
+  'objects.curl.show': 'Beispielanfrage',
   'objects.disabled': 'Deaktiviert',
   'objects.endpoint': 'Endpunkt',
   'objects.files': 'Dateien',

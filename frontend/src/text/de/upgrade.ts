@@ -13,6 +13,7 @@ export const upgrade = {
   'upgrade.failed.committed': 'Das Upgrade lässt sich nicht mehr zurückrollen. Ursache beheben und das Upgrade wiederholen.',
   'upgrade.failed.rollback': 'Ein Mitglied, das nicht zurückgerollt wurde, holt das nach, sobald es wieder läuft.',
   'upgrade.help': 'Stellt alle Knoten und Zeugen nacheinander auf ein signiertes Release um. Das Upgrade läuft weiter, wenn diese Seite geschlossen wird.',
+  'upgrade.impossible': 'Nicht möglich',
   'upgrade.members': 'Mitglieder',
   'upgrade.migrates': 'Dieses Release migriert die ODB. Jeder Knoten testet es, bevor das erste Mitglied wechselt.',
   'upgrade.missing': '{name} wurde nicht ausgewählt. Jede Programmdatei zusammen mit ihrer .minisig-Datei auswählen.',

@@ -35,7 +35,7 @@ export const accounts = {
   'credentials.kind': 'Credential',
   'credentials.kind.access': 'Access token',
   'credentials.kind.join': 'Join token',
-  'credentials.kind.outage': 'Sign-in during an ODB outage',
+  'credentials.kind.outage': 'Sign-in during a database outage',
   'credentials.kind.renewable': 'Desktop app',
   'credentials.kind.session': 'Browser session',
   'credentials.kind.sign_in': 'Sign-in token',

@@ -8,7 +8,7 @@ export const balancer = {
   'balancer.checked.help': 'When another node last checked its health',
   'balancer.client': 'Client',
   'balancer.connected': 'Connect time',
-  'balancer.ejected': 'Ejections',
+  'balancer.ejected': 'Times excluded',
   'balancer.ejected.help': 'How often the node was temporarily ejected for failed or slow responses',
   'balancer.ended': 'finished in {took} with {status}',
   'balancer.errors': 'Node errors',

@@ -13,7 +13,7 @@ export const clusters = {
   'add.exists': 'This cluster is already in the list.',
   'add.fingerprint': 'Fingerprint',
   'add.go': 'Add cluster',
-  'add.help': 'Enter the address of a node, such as https://host:8183 or ssh://user@relay/18183, or paste the signalbox:// link that signalbox up prints.',
+  'add.help': 'Enter the address of a node, such as https://host:8183 or ssh://user@relay/18183, or paste the signalbox:// link from the cluster’s setup.',
   'add.link': 'Connection link',
   'add.look': 'Check connection',
   'add.matches': 'The cluster is reachable and its fingerprint matches the link.',

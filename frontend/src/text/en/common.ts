@@ -27,7 +27,7 @@ export const common = {
   'column.name': 'Name',
   'column.node': 'Node',
   'column.nodes': 'Nodes',
-  'column.odb': 'ODB',
+  'column.odb': 'Database',
   'column.p99': 'p99 ms',
   'column.package': 'Package',
   'column.partners': 'Connections',

@@ -17,6 +17,7 @@ export const objects = {
   'objects.credential.skipped': 'Skipped, because another rejected login could lock the account.',
   'objects.credential.test': 'Test credential',
   'objects.curl': 'curl command',
+  'objects.curl.show': 'Example request',
   'objects.disabled': 'Disabled',
   'objects.endpoint': 'Endpoint',
   'objects.files': 'Files',

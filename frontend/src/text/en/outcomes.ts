@@ -1,7 +1,7 @@
 import type { Text } from '../text'
 
 export const outcomes = {
-  'outcomes.all': 'All idempotency keys',
+  'outcomes.all': 'All operations',
   'outcomes.column.connection': 'Connection',
   'outcomes.column.keys': 'Business keys',
   'outcomes.column.operation': 'Operation',

@@ -28,7 +28,7 @@ export const queues = {
   'queues.purge.help': { one: '{n} undelivered message will be deleted. This cannot be undone.', other: '{n} undelivered messages will be deleted. This cannot be undone.' },
   'queues.purge.title': 'Purge {name}',
   'queues.purged': { one: '{n} message deleted.', other: '{n} messages deleted.' },
-  'queues.rates': 'In · out /s',
+  'queues.rates': 'In / out per second',
   'queues.rates.help': 'Messages stored and completed per second, averaged over the last minute',
   'queues.topic': 'Topic',
   'queues.topics': 'Durable topics',

@@ -43,9 +43,9 @@ export const state = {
   'state.size.list': { one: '{n} item', other: '{n} items' },
   'state.size.value': { one: '{n} byte', other: '{n} bytes' },
   'state.type': 'Type',
-  'state.type.hash': 'hash',
-  'state.type.list': 'list',
-  'state.type.value': 'value',
+  'state.type.hash': 'Hash',
+  'state.type.list': 'List',
+  'state.type.value': 'Value',
   'state.value': 'Value',
   'state.value.help': 'Any JSON: 7, "text", {"a": 1}',
 } satisfies Record<string, Text>

@@ -1,0 +1,24 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { actorLabel, originLabel, revisionReason, subjectLabel } from './recorded'
+
+test('actors and origins have labels, and accounts retain their names', () => {
+  expect(['node node-1', 'local', 'nodes'].map(actorLabel)).toEqual(['Node node-1', 'Local user', 'nodes'])
+  expect(['up --demo', 'a newer one'].map(originLabel)).toEqual(['Demo setup', 'a newer one'])
+})
+
+test.each([
+  ['account/admin', 'Account admin'], ['node/node-2', 'Node node-2'], ['outgoing/erp', 'Connection erp'],
+  ['workflow/buy/order/1', 'Run order/1 (buy)'], ['pay/A1', 'pay/A1'], ['node', 'node'],
+])('the subject %s is shown as %s', (subject, label) => {
+  expect(subjectLabel(subject)).toBe(label)
+})
+
+test.each([
+  ['ops/demo/install.go', 'install the demo'], ['ops/demo/install.go', "configure the demo's connections"],
+  ['runtime/deploy/deployer.go', 'register the compiled-in services'], ['ops/keysync/replacedriver.go', 'replace keys: re-encrypt all secrets'],
+])('%s: "%s" is translated unless a user wrote it', (file, reason) => {
+  expect(readFileSync(`../node/internal/${file}`, 'utf8')).toContain(`"${reason}"`)
+  expect(revisionReason({ actor: 'node node-1', reason })).toMatch(/^[A-Z]/)
+  expect(revisionReason({ actor: 'admin', reason })).toBe(reason)
+})
