@@ -11,7 +11,7 @@ import { HealthScope } from '../shared/health/HealthScope'
 import { isSetupLink, resolveLink } from '../shared/router/link'
 import { href, replace, type Route, useRoute } from '../shared/router/router'
 import { Blank, Loading, Shown } from '../shared/ui/states'
-import { t, useLanguage } from '../text'
+import { roleName, t, useLanguage } from '../text'
 import { areaOf, sectionOf } from './manual'
 import { places } from './places'
 import { Shell } from './Shell'
@@ -130,4 +130,4 @@ function OpenLink({ clusters, query }: { clusters: Cluster[]; query: Record<stri
 }
 
 const Missing = () => <Blank title={t('error.title.missing')}><a href={href([])}>{t('home.title')}</a></Blank>
-const NotAllowed = ({ role }: { role: string }) => <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role })}</p></Blank>
+const NotAllowed = ({ role }: { role: string }) => <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: roleName(role) })}</p></Blank>

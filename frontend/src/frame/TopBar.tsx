@@ -6,7 +6,7 @@ import type { Cluster } from '../api/types'
 import { manualHref } from '../shared/router/manual'
 import { href, type Route } from '../shared/router/router'
 import { ClusterTile } from '../shared/ui/ClusterTile'
-import { type Language, languages, setLanguage, t, useLanguage } from '../text'
+import { type Language, languages, roleName, setLanguage, t, useLanguage } from '../text'
 import { looks, useLook } from '../theme/mode'
 import { Health } from './Health'
 import { topicOf } from './manual'
@@ -31,7 +31,7 @@ export function TopBar({ clusters, cluster, route, onOpen }: { clusters: Cluster
           <Search size={14} aria-hidden /><span className="bar-label grow">{t('shell.find')}</span><kbd>{t('keys.ctrl')} K</kbd>
         </button>
         {cluster?.signed_in_as && (
-          <a className="bar-button bar-account" href={href(['c', cluster.id, 'sign-in'])} title={t('shell.account', { name: cluster.signed_in_as, role: cluster.role ?? '' })}>
+          <a className="bar-button bar-account" href={href(['c', cluster.id, 'sign-in'])} title={t('shell.account', { name: cluster.signed_in_as, role: roleName(cluster.role) })}>
             <CircleUser size={16} aria-hidden /><span className="bar-label cut">{cluster.signed_in_as}</span>
           </a>
         )}

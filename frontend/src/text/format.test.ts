@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { afterEach, expect, it } from 'vitest'
-import { bytes, setLanguage, time, timeAs } from './index'
+import { bytes, relativeSpan, roleName, setLanguage, span, time, timeAs } from './index'
 
 afterEach(() => {
   setLanguage('en')
@@ -22,4 +22,17 @@ it('no screen formats a time by the browser locale', () => {
 
 it('sizes use the largest fitting unit', () => {
   expect([0, 1023, 1536, 40_000, 20 * 2 ** 20, 2 ** 50].map(bytes)).toEqual(['0 B', '1,023 B', '1.5 KiB', '39 KiB', '20 MiB', '1,024 TiB'])
+})
+
+it('German durations spell out days and years, in the dative after a preposition', () => {
+  const seconds = [120, 3600, 29 * 86400, 7299 * 86400]
+  expect(seconds.map(relativeSpan)).toEqual(['2 min', '1 h', '29 d', '20 years'])
+  setLanguage('de')
+  expect(seconds.map(span)).toEqual(['2 min', '1 h', '29 Tage', '20 Jahre'])
+  expect(seconds.map(relativeSpan)).toEqual(['2 min', '1 h', '29 Tagen', '20 Jahren'])
+})
+
+it('roles are translated, and an unknown role keeps its code', () => {
+  setLanguage('de')
+  expect(['viewer', 'developer', 'auditor', undefined].map(roleName)).toEqual(['Betrachter', 'Entwickler', 'auditor', ''])
 })

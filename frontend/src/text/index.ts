@@ -52,6 +52,9 @@ export function t(key: Key, args: Args = {}): string {
 /** The text of a key that is built from server data and may therefore be missing. */
 export const optionalText = (key: string): string | undefined => (Object.hasOwn(en, key) ? t(key as Key) : undefined)
 
+/** The display name of an account's role. An unknown role keeps its code. */
+export const roleName = (role = ''): string => optionalText(`roleName.${role}`) ?? role
+
 /** The plain texts whose keys begin so, for who cannot ask for one by one. */
 export function texts(prefix: string): Record<string, string> {
   const plain = Object.entries(languages[language]).filter((pair): pair is [string, string] => pair[0].startsWith(prefix) && typeof pair[1] === 'string')
@@ -88,13 +91,21 @@ export function timeAs(at: string | number, parts: Intl.DateTimeFormatOptions): 
   return cached(language + JSON.stringify(parts), () => new Intl.DateTimeFormat(language, { ...parts, hourCycle: 'h23' })).format(new Date(at))
 }
 
-/** A length of time in its largest fitting unit: "12 s", "4 min", "3 h", "2 d". */
-export function span(seconds: number): string {
+/** A length of time in its largest fitting unit: "12 s", "4 min", "3 h", "2 d", "20 years". */
+export const span = (seconds: number): string => duration(seconds, 'time.days', 'time.years')
+
+/** A span that follows "in", "for" or "after", or precedes "ago". German needs the dative there: "in 2 Tagen". */
+export const relativeSpan = (seconds: number): string => duration(seconds, 'time.days.relative', 'time.years.relative')
+
+const secondsPerYear = 365 * 86400
+
+function duration(seconds: number, days: Key, years: Key): string {
   const s = Math.max(0, Math.round(seconds))
   if (s < 60) return t('time.seconds', { n: s })
   if (s < 3600) return t('time.minutes', { n: Math.floor(s / 60) })
   if (s < 2 * 86400) return t('time.hours', { n: Math.floor(s / 3600) })
-  return t('time.days', { n: Math.floor(s / 86400) })
+  if (s < 2 * secondsPerYear) return t(days, { n: Math.floor(s / 86400) })
+  return t(years, { n: Math.round(s / secondsPerYear) })
 }
 
 /** Milliseconds with as many digits as matter. */

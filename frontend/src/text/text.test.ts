@@ -34,6 +34,10 @@ describe('the catalogue', () => {
     const unused = Object.keys(en).filter((key) => !source.includes(`'${key}'`) && !source.includes(`="${key}"`) && !templates.some((start) => key.startsWith(start)))
     expect(unused).toEqual([])
   })
+  it('uses one German term for each concept', () => {
+    const replaced = /Prüfprotokoll|Audit-Protokoll|Rechner|Rückstau|Einzelheiten|Festplatte|Traffic|Zeuge|von selbst/
+    expect(Object.entries(de).filter(([, text]) => replaced.test(JSON.stringify(text)))).toEqual([])
+  })
   it('fills places and chooses plurals', () => {
     expect(fill({ one: '{n} thing', other: '{n} things' }, { n: 1 }, 'en')).toBe('1 thing')
     expect(fill({ one: '{n} thing', other: '{n} things' }, { n: 2 }, 'en')).toBe('2 things')

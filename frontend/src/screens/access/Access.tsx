@@ -16,7 +16,7 @@ import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../shared/ui/states'
 import { At } from '../../shared/ui/time'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 import { SecondFactor, useSecondFactor } from './SecondFactor'
 
 export default function Access({ cluster }: { cluster: Cluster }) {
@@ -29,7 +29,7 @@ export default function Access({ cluster }: { cluster: Cluster }) {
           <>
             <dl className="facts">
               <dt>{t('column.account')}</dt><dd>{who.account}</dd>
-              <dt>{t('account.role')}</dt><dd><strong>{who.role}</strong> · {t(`role.${who.role}`)}</dd>
+              <dt>{t('account.role')}</dt><dd><strong>{roleName(who.role)}</strong> · {t(`role.${who.role}`)}</dd>
               <dt>{t('access.ends')}</dt><dd>{who.expires ? <At at={who.expires} /> : t('access.never')}</dd>
             </dl>
             <Abilities cluster={{ ...cluster, role: who.role }} />
@@ -57,8 +57,8 @@ function Abilities({ cluster }: { cluster: Cluster }) {
               <tr key={one.id} data-off={why || undefined}>
                 <td>{t(`can.${one.id}`)}</td>
                 <td><span style={{ color: why ? 'var(--sb-down)' : 'var(--sb-up)' }}>{why ? t('access.no') : t('access.yes')}</span></td>
-                <td>{one.role}</td>
-                <td className="quiet">{why === 'role' ? t('access.why.role', { role: one.role, have: cluster.role ?? '' }) : why === 'readOnly' ? t('access.why.readOnly') : ''}</td>
+                <td>{roleName(one.role)}</td>
+                <td className="quiet">{why === 'role' ? t('access.why.role', { role: roleName(one.role), have: roleName(cluster.role) }) : why === 'readOnly' ? t('access.why.readOnly') : ''}</td>
               </tr>
             )
           })}
@@ -73,12 +73,12 @@ function Ask({ cluster, account, role }: { cluster: Cluster; account: string; ro
   const [wanted, setWanted] = useState<Role>(offered[0] ?? 'admin')
   const [why, setWhy] = useState('')
   const more = abilities.filter((one) => one.role === wanted).map((one) => '- ' + t(`can.${one.id}`)).join('\n')
-  const text = t('access.text', { account, wanted, have: role, cluster: cluster.name, url: cluster.url ?? cluster.urls[0] ?? '', more, why: why.trim() || '…', command: commandLine(cluster, ['accounts', 'role', account, wanted]) })
+  const text = t('access.text', { account, wanted: roleName(wanted), have: roleName(role), cluster: cluster.name, url: cluster.url ?? cluster.urls[0] ?? '', more, why: why.trim() || '…', command: commandLine(cluster, ['accounts', 'role', account, wanted]) })
   return (
     <>
       <h2>{t('access.ask')}</h2>
       <div className="form">
-        <Select w={200} label={t('access.wanted')} data={offered} allowDeselect={false} value={wanted} onChange={(value) => setWanted((value ?? 'admin') as Role)} />
+        <Select w={200} label={t('access.wanted')} data={offered.map((one) => ({ value: one, label: roleName(one) }))} allowDeselect={false} value={wanted} onChange={(value) => setWanted((value ?? 'admin') as Role)} />
         <Textarea label={t('access.reason')} value={why} onChange={(event) => setWhy(event.currentTarget.value)} />
         <pre className="yaml" tabIndex={0} aria-label={t('access.ask')} style={{ whiteSpace: 'pre-wrap' }}>{text}</pre>
         <div><Button variant="default" onClick={() => void copyText(text)}>{t('access.copy')}</Button></div>

@@ -14,7 +14,7 @@ import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../shared/ui/states'
 import { StatusBadge } from '../../shared/ui/Status'
 import { Ago, At } from '../../shared/ui/time'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 import { useAccountAccess } from './queries'
 import { Revoke } from './Tokens'
 
@@ -71,7 +71,7 @@ function Credentials({ cluster, title, tokens }: { cluster: Cluster; title: stri
               <tr key={token.id}>
                 <td title={token.id}>{describe(token)}</td>
                 <td>{token.account}</td>
-                <td>{token.role}</td>
+                <td>{roleName(token.role)}</td>
                 <td>{token.created_by}{token.derived_from && <div className="quiet small">{t('credentials.derived', { names: token.derived_from.join(', ') })}</div>}</td>
                 <td>{token.last_used === undefined ? t('credentials.unused') : <Ago at={token.last_used} />}</td>
                 <td>{token.last_address}</td>
@@ -94,7 +94,7 @@ function Provisioned({ cluster, accounts }: { cluster: Cluster; accounts: Provis
       <ul>
         {accounts.map(({ name, role, disabled, created }) => (
           <li key={name}>
-            <a href={href(['c', cluster.id, 'accounts'], { account: name })}>{name}</a> ({role}): {t(created ? 'credentials.accounts.created' : 'credentials.accounts.password')}{' '}
+            <a href={href(['c', cluster.id, 'accounts'], { account: name })}>{name}</a> ({roleName(role)}): {t(created ? 'credentials.accounts.created' : 'credentials.accounts.password')}{' '}
             {disabled && <StatusBadge tone="stopped" label={t('objects.disabled')} />}
           </li>
         ))}

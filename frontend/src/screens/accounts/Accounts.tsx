@@ -20,7 +20,7 @@ import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { Ago } from '../../shared/ui/time'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 import { AccountAccess } from './AccountAccess'
 import { DeletedAccounts } from './DeletedAccounts'
 import { FactorDialog } from './FactorDialog'
@@ -28,7 +28,7 @@ import { useAccountAccess } from './queries'
 import { NewToken, Tokens } from './Tokens'
 
 const id = (row: Account) => row.name
-const text = (row: Account) => row.name + ' ' + row.role
+const text = (row: Account) => row.name + ' ' + roleName(row.role)
 type Asked = { what: 'edit' | 'delete' | 'factor'; account: Account }
 
 export default function Accounts({ cluster, route }: { cluster: Cluster; route: Route }) {
@@ -80,7 +80,7 @@ function List({ cluster }: { cluster: Cluster }) {
 function columnsOfAccounts(cluster: string, ask: ((asked: Asked) => void) | undefined): ShownColumn<Account>[] {
   const columns: ShownColumn<Account>[] = [
     { id: 'name', title: t('column.account'), standard: true, value: (row) => row.name, show: (row) => <a href={href(['c', cluster, 'accounts'], { account: row.name })}>{row.name}</a> },
-    { id: 'role', title: t('account.role'), standard: true, value: (row) => row.role, options: [...roles], width: 90 },
+    { id: 'role', title: t('account.role'), standard: true, value: (row) => roleName(row.role), options: roles.map(roleName), width: 104 },
     { id: 'password', title: t('signIn.password'), standard: true, width: 110, value: (row) => (row.identity ? t('sso.account', { name: row.identity }) : t(row.has_password ? 'account.hasPassword' : 'account.tokensOnly')) },
     {
       id: 'factor', title: t('factor.title'), standard: true, width: 170, value: (row) => factorState(row.second_factor),
@@ -127,7 +127,7 @@ function Edit({ cluster, account, onClose }: { cluster: Cluster; account: Accoun
     <Dialog onClose={onClose} title={account ? t('account.editOne', { name: account.name }) : t('account.new')}>
       <form style={{ display: 'grid', gap: 'var(--sb-3)' }} onSubmit={(event) => { event.preventDefault(); act.mutate('save') }}>
         {!account && <TextInput data-autofocus required label={t('column.account')} autoComplete="off" value={value.name} error={fault('/name')} onChange={(event) => setValue({ ...value, name: event.currentTarget.value })} />}
-        <Select label={t('account.role')} disabled={!!account?.identity} description={account?.identity ? t('sso.managed', { name: account.identity }) : t(`role.${value.role}`)} data={[...roles]} allowDeselect={false} value={value.role} error={fault('/role')} onChange={(role) => setValue({ ...value, role: (role ?? 'viewer') as Role })} />
+        <Select label={t('account.role')} disabled={!!account?.identity} description={account?.identity ? t('sso.managed', { name: account.identity }) : t(`role.${value.role}`)} data={roles.map((one) => ({ value: one, label: roleName(one) }))} allowDeselect={false} value={value.role} error={fault('/role')} onChange={(role) => setValue({ ...value, role: (role ?? 'viewer') as Role })} />
         {!account?.identity && <PasswordInput label={t('signIn.password')} description={account ? t('account.password.keep') : t('account.password.empty')} autoComplete="new-password" value={value.password} error={fault('/password')} onChange={(event) => setValue({ ...value, password: event.currentTarget.value })} />}
         {account && <Switch label={t('account.disabled')} checked={value.disabled} onChange={(event) => setValue({ ...value, disabled: event.currentTarget.checked })} />}
         {account && locked(account) && <div className="box warn row"><span className="grow">{t('account.locked.help')}</span><Button variant="default" onClick={() => act.mutate('unlock')}>{t('account.unlock')}</Button></div>}

@@ -17,11 +17,11 @@ import { Dialog } from '../../shared/ui/Dialog'
 import { notify } from '../../shared/ui/notice'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 import { useTokens } from './queries'
 
 const id = (row: Token) => row.id
-const text = (row: Token) => [row.account, row.role, row.note, row.id, row.created_by, ...(row.derived_from ?? [])].join(' ')
+const text = (row: Token) => [row.account, roleName(row.role), row.note, row.id, row.created_by, ...(row.derived_from ?? [])].join(' ')
 const hour = 3600
 const lives = { '1h': hour, '8h': 8 * hour, '24h': 24 * hour, '720h': 30 * 24 * hour, '2160h': 90 * 24 * hour, '8760h': 365 * 24 * hour } as const
 type Life = keyof typeof lives | 'never'
@@ -63,7 +63,7 @@ function Creators({ cluster, token }: { cluster: string; token: Token }) {
 function columnsOfTokens(cluster: string, revoke: ((token: Token) => void) | undefined, own: string | undefined): ShownColumn<Token>[] {
   const columns: ShownColumn<Token>[] = [
     { id: 'account', title: t('column.account'), standard: true, width: 100, value: (row) => row.account },
-    { id: 'role', title: t('account.role'), standard: true, width: 84, value: (row) => row.role, options: [...roles] },
+    { id: 'role', title: t('account.role'), standard: true, width: 104, value: (row) => roleName(row.role), options: roles.map(roleName) },
     { id: 'note', title: t('tokens.note'), standard: true, value: (row) => row.note, show: (row) => <span title={row.note}>{row.id === own && <span className="tag">{t('tokens.own')}</span>} {row.note}</span> },
     { id: 'expires', title: t('tokens.ends'), standard: true, width: 150, value: (row) => row.expires ?? '9999', show: (row) => (row.expires ? <span style={over(row) ? { color: 'var(--sb-down)' } : {}}>{over(row) ? t('tokens.over') : <At at={row.expires} />}</span> : t('access.never')) },
     { id: 'creator', title: t('tokens.creator'), standard: true, width: 120, value: (row) => row.created_by, show: (row) => <Creators cluster={cluster} token={row} /> },
@@ -104,7 +104,7 @@ export function NewToken({ cluster, onClose }: { cluster: Cluster; onClose: () =
     <Dialog onClose={onClose} title={t('tokens.new')}>
       <form style={{ display: 'grid', gap: 'var(--sb-3)' }} onSubmit={(event) => { event.preventDefault(); act.mutate() }}>
         <Select label={t('column.account')} searchable data={(accounts.data ?? []).map((one) => one.name)} value={value.account || null} error={fault('/account')} onChange={(name) => setValue({ ...value, account: name ?? '', role: '' })} />
-        <Select label={t('account.role')} description={t('tokens.role.help')} clearable placeholder={account?.role ?? ''} data={allowed} value={value.role || null} error={fault('/role')} onChange={(role) => setValue({ ...value, role: role ?? '' })} />
+        <Select label={t('account.role')} description={t('tokens.role.help')} clearable placeholder={roleName(account?.role)} data={allowed.map((one) => ({ value: one, label: roleName(one) }))} value={value.role || null} error={fault('/role')} onChange={(role) => setValue({ ...value, role: role ?? '' })} />
         <TextInput label={t('tokens.note')} description={t('tokens.note.help')} maxLength={200} value={value.note} error={fault('/note')} onChange={(event) => setValue({ ...value, note: event.currentTarget.value })} />
         <Select label={t('tokens.life')} allowDeselect={false} data={[...Object.keys(lives), 'never'].map((life) => ({ value: life, label: t(`tokens.life.${life as Life}`) }))} value={value.life} error={fault('/ttl_seconds')} onChange={(life) => setValue({ ...value, life: (life ?? '24h') as Life })} />
         {value.life === 'never' && <div className="box warn small">{t('tokens.forever')}</div>}

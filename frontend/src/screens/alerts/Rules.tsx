@@ -9,7 +9,7 @@ import { href } from '../../shared/router/router'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Shown } from '../../shared/ui/states'
 import { severityTone, StatusBadge } from '../../shared/ui/Status'
-import { span, t } from '../../text'
+import { relativeSpan, span, t } from '../../text'
 import { useRules } from './queries'
 import './alerts.css'
 
@@ -50,7 +50,7 @@ function conditionText(rule: AlertRule): string {
 function firesText({ disabled, no_alert: noAlert, for_seconds: seconds }: AlertRule): string {
   if (disabled) return t('alerts.disabled')
   if (noAlert) return t('alerts.rules.never')
-  return seconds > 0 ? t('alerts.rules.after', { span: span(seconds) }) : t('alerts.rules.immediately')
+  return seconds > 0 ? t('alerts.rules.after', { span: relativeSpan(seconds) }) : t('alerts.rules.immediately')
 }
 
 /** The form of a new definition that replaces a built-in rule, filled with that rule's settings. */

@@ -133,7 +133,7 @@ function One({ of }: { of: RequestRecord }) {
         {after(t('balancer.handed'), of.queue_ms)}
         {after(t('balancer.connected'), of.connect_ms)}
         {after(t('balancer.began'), of.first_byte_ms)}
-        {of.end && fact(t('balancer.bytes'), `${number(of.bytes_in ?? 0)}, ${number(of.bytes_out ?? 0)}`)}
+        {of.end && fact(t('balancer.bytes'), t('balancer.bytes.value', { received: of.bytes_in ?? 0, sent: of.bytes_out ?? 0 }))}
         {!!of.retries && fact(t('balancer.tried'), number(of.retries))}
         {fact(t('error.cid'), <Cid cid={of.cid} />)}
       </dl>

@@ -25,7 +25,7 @@ import { PageHeader } from '../../shared/ui/PageHeader'
 import { most, Rest } from '../../shared/ui/Rest'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
-import { number, t } from '../../text'
+import { number, roleName, t } from '../../text'
 import { countedKind } from './aids'
 import { remove } from './Bulk'
 import { forgetDraft, presetOf, readDraft } from './draft'
@@ -219,7 +219,7 @@ export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster
         {may(cluster, writerOf(kind.name)) && <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'new', kind.name], { ...query, tab: other === 'form' ? undefined : other }))}>{t(`tab.${other}`)}</Button>}
       </PageHeader>
       {!may(cluster, writerOf(kind.name))
-        ? <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: writerOf(kind.name) })}</p></Blank>
+        ? <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: roleName(writerOf(kind.name)) })}</p></Blank>
         : from !== ''
           ? <Shown of={source}>{(one) => <Editor {...parts} start={{ name: '', spec: one?.spec ?? {} }} />}</Shown>
           : kept

@@ -12,7 +12,7 @@ import { href, parseHash, replace } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed } from '../../shared/ui/states'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 
 /** Holds the web console's flow while the browser is at the provider. That flow cannot sign anyone in. */
 const flowKey = 'signalbox.test-sign-in'
@@ -107,7 +107,7 @@ function Report({ report: { ok, error, account = '', role, renewable, groups, cl
   return (
     <>
       <div className={ok ? 'box good' : 'box bad'} role="status" style={{ margin: 0 }}>
-        {ok ? t('sso.test.ok', { account, role: role ?? '' }) : t('sso.test.failed', { error: error ?? '' })} {ok && !renewable && t('sso.test.notRenewable')}
+        {ok ? t('sso.test.ok', { account, role: roleName(role) }) : t('sso.test.failed', { error: error ?? '' })} {ok && !renewable && t('sso.test.notRenewable')}
       </div>
       {groups && (
         <table className="diff">

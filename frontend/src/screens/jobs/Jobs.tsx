@@ -8,7 +8,7 @@ import { go, href, replace, type Route } from '../../shared/router/router'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 import { type Ask, useJobActs } from './Acts'
 import { Banner } from './Banner'
 import { JobScreen } from './Job'
@@ -78,7 +78,7 @@ function None({ cluster }: { cluster: Cluster }) {
   return (
     <Blank title={t('jobs.none')}>
       <p className="quiet">{t('jobs.none.help')}</p>
-      {may(cluster, 'developer') ? <Button component="a" href={href(['c', cluster.id, 'new', 'job'])} data-new>{t('jobs.first')}</Button> : <p>{t('role.needs', { role: 'developer' })}</p>}
+      {may(cluster, 'developer') ? <Button component="a" href={href(['c', cluster.id, 'new', 'job'])} data-new>{t('jobs.first')}</Button> : <p>{t('role.needs', { role: roleName('developer') })}</p>}
     </Blank>
   )
 }

@@ -18,7 +18,7 @@ import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { At } from '../../shared/ui/time'
-import { number, span, t } from '../../text'
+import { number, relativeSpan, t } from '../../text'
 import { useCertificates, useGossipKeys, useSecrets } from './queries'
 
 export default function Keys({ cluster, route }: { cluster: Cluster; route: Route }) {
@@ -41,7 +41,7 @@ const left = (cert: Pick<Certificate, 'until'>) => Date.parse(cert.until) - Date
 function End({ of, renews }: { of: Pick<Certificate, 'until'>; renews?: string | undefined }) {
   const rest = left(of)
   const bad = renews === undefined ? rest < 30 * day : Date.parse(renews) + day < Date.now()
-  return <span style={bad ? { color: 'var(--sb-down)', fontWeight: 600 } : {}}><At at={of.until} /> · {rest < 0 ? t('keys.over') : t('keys.in', { span: span(rest / 1000) })}</span>
+  return <span style={bad ? { color: 'var(--sb-down)', fontWeight: 600 } : {}}><At at={of.until} /> · {rest < 0 ? t('keys.over') : t('keys.in', { span: relativeSpan(rest / 1000) })}</span>
 }
 
 function Certificates({ cluster }: { cluster: Cluster }) {
@@ -64,7 +64,7 @@ function Certificates({ cluster }: { cluster: Cluster }) {
               <tbody>
                 {nodes.flatMap((node) => [
                   node.error && <tr key={node.node + '!'}><td>{node.node}</td><td colSpan={4} className="bad">{t('status.unreachable')}<Original text={node.error} /></td></tr>,
-                  node.control && <tr key={node.node + 'c'}><td>{node.node}</td><td>{t('keys.control')}</td><td><End of={node.control} renews={node.renews} /></td><td>{node.renews && t('keys.renews', { span: span(Math.max(0, Date.parse(node.renews) - Date.now()) / 1000) })}</td><td><code title={(node.control.hosts ?? []).join(', ')}>{node.control.serial}</code></td></tr>,
+                  node.control && <tr key={node.node + 'c'}><td>{node.node}</td><td>{t('keys.control')}</td><td><End of={node.control} renews={node.renews} /></td><td>{node.renews && t('keys.renews', { span: relativeSpan(Math.max(0, Date.parse(node.renews) - Date.now()) / 1000) })}</td><td><code title={(node.control.hosts ?? []).join(', ')}>{node.control.serial}</code></td></tr>,
                   ...(node.serves ?? (node.traffic ? [node.traffic] : [])).map((one) => (
                     <tr key={node.node + one.sha256}><td>{node.node}</td><td>{t('keys.traffic')}: {(one.hosts ?? []).join(', ')}</td><td><End of={one} /></td><td>{t('keys.yours')}{one.source && <>: <code>{one.source}</code></>}</td><td><code>{one.serial}</code></td></tr>
                   )),

@@ -8,7 +8,7 @@ import type { Cluster, Message, MessageContent, Role, Content as Text } from '..
 import { useReadRole } from '../../shared/messages/queries'
 import { copyText } from '../../shared/ui/copy'
 import { Shown } from '../../shared/ui/states'
-import { number, t } from '../../text'
+import { number, roleName, t } from '../../text'
 import { Hl7Fields } from './Hl7Fields'
 import { useContent } from './queries'
 
@@ -24,7 +24,7 @@ export function Content({ cluster, message }: { cluster: Cluster; message: Messa
       {!message.input && !message.output && !message.corrected_by && !letter
         ? <p className="quiet">{t('trace.content.none')} {sees(cluster, 'developer') && <a href={`#/c/${encodeURIComponent(cluster.id)}/d/monitoring`}>{t('trace.content.settings')}</a>}</p>
         : !sees(cluster, role as Role)
-          ? <p className="quiet">{t('role.needs', { role })}</p>
+          ? <p className="quiet">{t('role.needs', { role: roleName(role) })}</p>
           : !asked
             ? <p className="row"><Button variant="default" onClick={() => setAsked(true)}>{t('trace.content.show')}</Button> <span className="quiet small">{t('trace.content.audit')}</span></p>
             : <Shown of={content}>{(stored) => <Parts of={stored} />}</Shown>}

@@ -22,7 +22,7 @@ import { Missing } from '../../shared/ui/Missing'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
-import { number, t, took } from '../../text'
+import { t, took } from '../../text'
 import { Gone } from './Gone'
 import { Content } from './Content'
 import { CorrectDialog } from '../../shared/messages/Correct'
@@ -155,7 +155,7 @@ function Facts({ cluster, message: of }: { cluster: Cluster; message: Message })
       {of.service && fact(t('messages.service'), <><a href={href(['c', cluster.id, 'services', of.service])}>{of.service}</a> <Original text={of.version && `${t('service.hash')} ${of.version.slice(0, 12)}`} /></>)}
       {(of.keys || !!of.dropped_keys) && fact(t('businessKeys.title'), <Keys cluster={cluster} message={of} />)}
       {(of.user || of.client) && fact(t('messages.user'), [of.user, of.client].filter(Boolean).join(', '))}
-      {(of.bytes_in || of.bytes_out) && fact(t('balancer.bytes'), `${number(of.bytes_in ?? 0)}, ${number(of.bytes_out ?? 0)}`)}
+      {(of.bytes_in || of.bytes_out) && fact(t('balancer.bytes'), t('balancer.bytes.value', { received: of.bytes_in ?? 0, sent: of.bytes_out ?? 0 }))}
       {of.phases && of.phases.length > 0 && fact(t('trace.phases'), of.phases.map((one) => `${kindText(one.kind)}${one.name ? ' ' + one.name : ''} ${took(one.took_ms)}`).join(' · '))}
       {of.corrected_by && fact(t('correct.by'), of.corrected_by)}
       {of.resent && fact(t('trace.repeats'), sees(cluster, 'support') ? <a className="mono" href={traceAt(cluster.id, of.resent)}>{of.resent}</a> : <code>{of.resent}</code>)}

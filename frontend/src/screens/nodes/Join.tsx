@@ -18,7 +18,7 @@ import { PageHeader } from '../../shared/ui/PageHeader'
 import { actorLabel, originLabel } from '../../shared/ui/recorded'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
-import { type Key, number, t } from '../../text'
+import { type Key, number, roleName, t } from '../../text'
 import { joinStep, joinSteps } from './facts'
 import { useJoinRequests, useJoinTokens, useTopology } from './queries'
 
@@ -34,7 +34,7 @@ export default function Join({ cluster }: { cluster: Cluster }) {
       <PageHeader title={t('join.title')} help={t('join.help')}>
         {may(cluster, 'admin') && <Button component="a" href={href(['setup'], { action: 'join', cluster: cluster.id })}>{t('setup.title')}</Button>}
       </PageHeader>
-      {sees(cluster, 'admin') ? <Inside cluster={cluster} /> : <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: 'admin' })}</p></Blank>}
+      {sees(cluster, 'admin') ? <Inside cluster={cluster} /> : <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: roleName('admin') })}</p></Blank>}
     </div>
   )
 }

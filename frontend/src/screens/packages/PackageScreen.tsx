@@ -18,7 +18,7 @@ import { pickFiles } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 import { ImportOpenApi } from './ImportOpenApi'
 import { ImportWsdl } from './ImportWsdl'
 import { PackageEditor } from './PackageEditor'
@@ -117,7 +117,7 @@ function NewPackage({ cluster, services, initial }: { cluster: Cluster; services
     chosenFiles(cluster.id, choice, chosen, language).then((files) => begin(chosen, files ?? template(chosen, language, choice.kind)), (error: unknown) => setFault(problemOf(error).detail ?? ''))
   useDropped('package', (opened) => void take(opened))
   const pick = (folder: boolean) => pickFiles({ folder, multiple: true, title: t('package.pick') }, take)
-  if (!may(cluster, 'developer')) return <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: 'developer' })}</p></Blank>
+  if (!may(cluster, 'developer')) return <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: roleName('developer') })}</p></Blank>
   return (
     <div className="form">
       <PageHeader title={t('package.new')} help={t('package.newHelp')} />

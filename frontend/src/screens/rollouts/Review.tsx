@@ -6,7 +6,7 @@ import { may } from '../../api/role'
 import type { Cluster, Role, Rollout, RolloutTarget } from '../../api/types'
 import { listed } from '../../shared/changes/RollBack'
 import { Dialog } from '../../shared/ui/Dialog'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 
 export interface ReviewProps {
   rollout: Rollout
@@ -29,7 +29,7 @@ export function candidatesOf({ rollout, clusters }: Omit<ReviewProps, 'onClose'>
     if (!cluster) return { target, name: target.name, obstacle: t('cluster.gone') }
     const { name } = cluster
     if (!cluster.signed_in_as) return { target, name, obstacle: t('rollout.signedOut') }
-    return may(cluster, role) ? { target, name, cluster } : { target, name, obstacle: t('rollout.forbidden', { role }) }
+    return may(cluster, role) ? { target, name, cluster } : { target, name, obstacle: t('rollout.forbidden', { role: roleName(role) }) }
   })
 }
 

@@ -8,7 +8,7 @@ import { go, href, parseHash } from '../../shared/router/router'
 import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed } from '../../shared/ui/states'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 import { LocalAdmin } from './LocalAdmin'
 import { Providers } from './Providers'
 import { useSecondStep } from './SecondStep'
@@ -35,7 +35,7 @@ export function SignIn({ cluster, code }: { cluster: Cluster; code: string }) {
     <div className="page" style={{ maxWidth: 520, margin: '0 auto', width: '100%' }}>
       <PageHeader title={t('signIn.to', { name: cluster.name })} help={<div className="quiet small mono">{cluster.urls.join(', ')}</div>} />
       {cluster.signed_in_as && (
-        <div className="box row"><span className="grow">{t('signIn.is', { account: cluster.signed_in_as, role: cluster.role ?? '' })}</span><Button variant="default" loading={leave.isPending} onClick={() => leave.mutate()}>{t('signIn.out')}</Button></div>
+        <div className="box row"><span className="grow">{t('signIn.is', { account: cluster.signed_in_as, role: roleName(cluster.role) })}</span><Button variant="default" loading={leave.isPending} onClick={() => leave.mutate()}>{t('signIn.out')}</Button></div>
       )}
       {leave.isError && <Failed error={leave.error} />}
       <LocalAdmin cluster={cluster} onSignedIn={() => { if (atOwnPlace()) go(href(['c', cluster.id])) }} />

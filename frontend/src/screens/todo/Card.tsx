@@ -9,7 +9,7 @@ import { Age } from '../../shared/todo/Age'
 import { helpOf, rolloutTitle, titleOf, waitingTargets } from '../../shared/todo/describe'
 import type { Task } from '../../shared/todo/task'
 import { ClusterTile } from '../../shared/ui/ClusterTile'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 import { ChangedInput, FailedMessages, Outcomes, Records } from './Messages'
 import { JoinRequest, Other, Paused } from './Operations'
 import type { ItemProps } from './parts'
@@ -33,7 +33,7 @@ export function ItemCard({ todo: { cluster, current }, item, start }: { todo: Cl
       <p className="quiet">{isIntendedPause(cluster, item) ? t('resume.copy.item', { name: cluster.copy_of ?? '' }) : helpOf(item)}</p>
       {!current && <p className="warn-text">{t('todo.outdated')}</p>}
       {current && sees(cluster, 'support') && <Body cluster={cluster} item={item} start={start} acts={may(cluster, 'operator')} />}
-      {current && !may(cluster, item.role) && <p className="small quiet">{sees(cluster, item.role) ? t('todo.readOnly') : t('role.needs', { role: item.role })}</p>}
+      {current && !may(cluster, item.role) && <p className="small quiet">{sees(cluster, item.role) ? t('todo.readOnly') : t('role.needs', { role: roleName(item.role) })}</p>}
     </article>
   )
 }

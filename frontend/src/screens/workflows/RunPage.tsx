@@ -10,7 +10,7 @@ import { href } from '../../shared/router/router'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { At } from '../../shared/ui/time'
-import { t } from '../../text'
+import { roleName, t } from '../../text'
 import { ActionDialog, type Intent } from '../../shared/workflows/ActionDialog'
 import { offered } from '../../shared/workflows/actions'
 import { Children } from './Children'
@@ -59,7 +59,7 @@ function Body({ cluster, run, onAct }: { cluster: Cluster; run: WorkflowRunDetai
       <Children cluster={cluster} runs={run.children ?? []} />
       <div className="toolbar run-heading">
         <h2>{t('workflows.timeline')}</h2>
-        <span className="push quiet small">{readable ? note : t('workflows.withheld', { role })}</span>
+        <span className="push quiet small">{readable ? note : t('workflows.withheld', { role: roleName(role) })}</span>
         {readable && !wanted && <Button variant="default" onClick={() => setAsked(true)}>{t('workflows.showContent')}</Button>}
       </div>
       {content.error && <Failed error={content.error} retry={() => void content.refetch()} />}

@@ -1,6 +1,6 @@
 // Points in time and ages. Ages count on while the page is shown, once in a few seconds.
 import { useEffect, useState, useSyncExternalStore } from 'react'
-import { span, t, time } from '../../text'
+import { relativeSpan, t, time } from '../../text'
 
 const listeners = new Set<() => void>()
 let now = Date.now()
@@ -34,19 +34,19 @@ const useAge = (at: string | undefined): number => (useNow() - Date.parse(at ?? 
 export function Ago({ at }: { at: string | undefined }) {
   const seconds = useAge(at)
   if (!at || at.startsWith('0001')) return <span className="quiet">{t('time.never')}</span>
-  return <time dateTime={at} title={`${time(at)} · ${new Date(at).toISOString()}`}>{t('time.ago', { span: span(seconds) })}</time>
+  return <time dateTime={at} title={`${time(at)} · ${new Date(at).toISOString()}`}>{t('time.ago', { span: relativeSpan(seconds) })}</time>
 }
 
 /** "for 12 min": how long something lasts already. */
 export function For({ at }: { at: string }) {
   const seconds = useAge(at)
-  return <time dateTime={at} title={`${time(at)} · ${new Date(at).toISOString()}`}>{t('time.for', { span: span(seconds) })}</time>
+  return <time dateTime={at} title={`${time(at)} · ${new Date(at).toISOString()}`}>{t('time.for', { span: relativeSpan(seconds) })}</time>
 }
 
 /** "in 3 h", counted down. */
 export function In({ at }: { at: string }) {
   const seconds = -useAge(at)
-  return <time dateTime={at} title={`${time(at)} · ${new Date(at).toISOString()}`}>{seconds < 1 ? t('time.now') : t('time.in', { span: span(seconds) })}</time>
+  return <time dateTime={at} title={`${time(at)} · ${new Date(at).toISOString()}`}>{seconds < 1 ? t('time.now') : t('time.in', { span: relativeSpan(seconds) })}</time>
 }
 
 export function At({ at }: { at: string }) {

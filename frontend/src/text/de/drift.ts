@@ -21,7 +21,7 @@ export const drift = {
   'promoted.help': 'Lokale Änderungen an übertragenem Code und Definitionen. Adressen, Zugangsdaten und Variablen werden nicht verglichen.',
   'promoted.latestChange': 'Dieser Cluster speichert die übertragene Version nicht. Dies sind die Änderungen der Revision {revision}.',
   'promoted.never': 'Nicht verzeichnet',
-  'promoted.noAccess': 'Das Zurückübertragen erfordert Schreibzugriff auf {name} mit der Rolle developer. Sie können die Änderungen stattdessen exportieren:',
+  'promoted.noAccess': 'Das Zurückübertragen erfordert Schreibzugriff auf {name} mit der Rolle Entwickler. Sie können die Änderungen stattdessen exportieren:',
   'promoted.noAuthor': 'Nicht im jüngeren Verlauf',
   'promoted.older': 'Upgrade nötig',
   'promoted.repeat': 'Umbenanntes und Gelöschtes wird nicht zurückübertragen. Wiederholen Sie die Änderung in der Quelle.',

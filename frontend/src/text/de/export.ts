@@ -5,7 +5,7 @@ export const exporting = {
   'export.all': 'Alles',
   'export.empty': 'Keine Definitionen',
   'export.fold': 'Einklappen',
-  'export.help': 'Definitionen als Dateien: in fester Reihenfolge, ohne Vorgaben, Geheimnisse als Verweise. Der Plan eines Exports zeigt keine Änderung.',
+  'export.help': 'Exportiert Definitionen in fester Reihenfolge, ohne Standardwerte und mit Geheimnissen als Verweisen. Erneutes Anwenden ändert nichts.',
   'export.save': 'Als Datei speichern',
   'export.saved': 'Gespeichert: {where}',
   'export.single': 'Auswählen…',

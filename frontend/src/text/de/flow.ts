@@ -2,7 +2,7 @@ import type { flow as en } from '../en/flow'
 import type { Text } from '../text'
 
 export const flow = {
-  'flow.backlog': 'Rückstau',
+  'flow.backlog': 'Rückstand',
   'flow.backlogCount': '{n} wartend',
   'flow.builtIn': 'Ungenutzte integrierte Dienste',
   'flow.calls': 'Aufrufe in {minutes} min',

@@ -72,7 +72,7 @@ export const integrations = {
   'integrations.pausedBy': 'von {name}, seit {time}',
   'integrations.promote': 'Übertragen',
   'integrations.promote.help': 'Wählen Sie den Ziel-Cluster. Sie prüfen die Änderungen, bevor sie angewendet werden.',
-  'integrations.promote.none': 'Melden Sie sich in der Desktop-App mit der Rolle developer am Ziel-Cluster an, oder exportieren Sie mit dem Befehl unter CLI ein Projekt und führen Sie dort signalbox apply aus.',
+  'integrations.promote.none': 'Melden Sie sich in der Desktop-App mit der Rolle Entwickler am Ziel-Cluster an, oder exportieren Sie mit dem Befehl unter CLI ein Projekt und führen Sie dort signalbox apply aus.',
   'integrations.promote.title': '{name} übertragen',
   'integrations.read': 'Gelesen',
   'integrations.read.help': 'in allen Läufen',

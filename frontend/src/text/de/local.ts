@@ -10,7 +10,7 @@ export const local = {
   'local.demo': 'Demo starten',
   'local.empty': 'Leeren Cluster starten',
   'local.help': 'Testen Sie Signalbox ohne Server. Der Cluster läuft, solange die App geöffnet ist.',
-  'local.here': 'Dieser Rechner',
+  'local.here': 'Dieser Computer',
   'local.open': 'Öffnen',
   'local.pending.reset': 'Der Cluster wird gelöscht…',
   'local.pending.restart': 'Der Knoten wird neu gestartet…',

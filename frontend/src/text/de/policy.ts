@@ -10,7 +10,7 @@ export const policy = {
   'policy.help.random': 'Jede Anfrage geht gemäß den Gewichten an einen zufälligen Knoten.',
   'policy.help.round_robin': 'Die Knoten wechseln sich gemäß ihren Gewichten ab.',
   'policy.help.sticky': 'Ein Cookie führt jeden Client zu seinem bisherigen Knoten zurück.',
-  'policy.local': 'Lokal zuerst: Der Knoten, der eine Anfrage empfängt, bearbeitet sie selbst, solange er freie Kapazität hat. Das ist schneller, und bei wenig Verkehr kann ein Knoten alles bearbeiten. Ist er ausgelastet, werden die Anfragen verteilt.',
+  'policy.local': 'Lokal zuerst: Der Knoten, der eine Anfrage empfängt, bearbeitet sie selbst, solange er freie Kapazität hat. Das ist schneller, und bei wenig Datenverkehr kann ein Knoten alles bearbeiten. Ist er ausgelastet, werden die Anfragen verteilt.',
   'policy.name.address': 'Nach Client-Adresse',
   'policy.name.cookie': 'Nach Cookie',
   'policy.name.header': 'Nach Header',

@@ -8,7 +8,7 @@ export const resume = {
   'resume.copy': '{name} ist eine Testkopie von {original}. Was Sie hier fortsetzen, nutzt dieselben Systeme wie das Original, sofern Sie die Verbindungen nicht geändert haben. Arbeit kann dann doppelt ausgeführt werden.',
   'resume.copy.item': 'Dies ist eine Testkopie von {name}. Sie kann pausiert bleiben.',
   'resume.delivers': { one: '{n} gespeicherte Nachricht wird zugestellt.', other: '{n} gespeicherte Nachrichten werden zugestellt.' },
-  'resume.floating': 'Wandernde Adresse',
+  'resume.floating': 'Virtuelle IP-Adresse',
   'resume.help': 'Gespeicherte Nachrichten wurden möglicherweise schon zugestellt; löschen Sie diejenigen, die nicht erneut gesendet werden dürfen. Setzen Sie Verbindungen vor den Kanälen und Jobs fort, die sie benötigen. Inzwischen fällige Jobläufe werden übersprungen. Neue Definitionen bleiben pausiert, bis Sie alles fortsetzen.',
   'resume.item': 'Element',
   'resume.items': 'Elemente',

@@ -17,7 +17,7 @@ export const tryout = {
   'drop.send': 'Datei zum Senden hier ablegen',
   'rows.all': 'Aktueller Inhalt der Tabelle {name}, einschließlich Zeilen aus anderen Quellen.',
   'rows.find': 'Nach {name} suchen',
-  'rows.help': 'Liest die Tabelle, ohne sie zu ändern. Das Audit-Protokoll vermerkt den Zugriff.',
+  'rows.help': 'Liest die Tabelle, ohne sie zu ändern. Das Audit-Log vermerkt den Zugriff.',
   'rows.missing': 'Die Tabelle {name} existiert noch nicht.',
   'rows.more': 'Die Tabelle {name} hat mehr als diese {n} Zeilen. Geben Sie einen Wert ein, um eine andere zu finden.',
   'rows.none': 'In der Tabelle {name} wurden keine Zeilen gefunden.',

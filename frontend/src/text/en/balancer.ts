@@ -4,6 +4,7 @@ export const balancer = {
   'balancer.at': 'Time',
   'balancer.began': 'Time to first byte',
   'balancer.bytes': 'Bytes in, out',
+  'balancer.bytes.value': '{received}, {sent}',
   'balancer.checked': 'Last check',
   'balancer.checked.help': 'When another node last checked its health',
   'balancer.client': 'Client',
