@@ -40,7 +40,7 @@ export const backup = {
   'place.backup': 'Sicherung',
   'restore.commands': 'Führen Sie diese Befehle auf dem Zielhost aus:',
   'restore.commands.instead': 'Wartet der Host nicht auf die Einrichtung, führen Sie stattdessen diese Befehle auf ihm aus:',
-  'restore.commands.show': 'Über die Kommandozeile wiederherstellen',
+  'restore.commands.show': 'Über die Befehlszeile wiederherstellen',
   'restore.help': 'Eine Wiederherstellung erstellt aus der Sicherung einen neuen Knoten, in einem Datenverzeichnis, das noch keinen enthält. Ein laufender Cluster kann sich nicht selbst wiederherstellen.',
   'restore.inspect': 'Prüfen Sie, ob die Datei vollständig ist.',
   'restore.join': 'Treten Sie auf jedem weiteren Host mit leerem Datenverzeichnis bei und starten Sie den Knoten.',

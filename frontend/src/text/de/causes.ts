@@ -119,7 +119,7 @@ export const causes = {
   'phrase.rerun.children': 'Diese untergeordneten Läufe starten erneut und wiederholen, was nicht zurückgenommen wurde: {names}',
   'phrase.rerun.signals': 'Frühere Signale und Freigaben gelten nicht mehr und müssen erneut gesendet werden: {names}',
   'phrase.rerun.steps': 'Diese Schritte haben keine Rücknahme und werden ein zweites Mal ausgeführt: {names}',
-  'phrase.upgrade.disabled': 'Remote-Upgrades sind in den Einstellungen auf dem Host ausgeschaltet.',
+  'phrase.upgrade.disabled': 'Remote-Upgrades sind in den Einstellungen auf dem Host deaktiviert.',
   'phrase.upgrade.noKey': 'Kein vertrauenswürdiger Signaturschlüssel. Hinterlegen Sie den öffentlichen Schlüssel auf dem Host und starten Sie den Knoten neu. Die Einstellung steht unter „Details“.',
   'phrase.upgrade.older': 'Der Knoten wurde noch nicht gestartet, oder sein Release erlaubt ein Upgrade nur auf dem Host.',
   'phrase.zone': '{value} ist keine bekannte Zeitzone. Verwenden Sie einen Namen wie {example}.',

@@ -45,7 +45,7 @@ export const history = {
   'recorded.node': 'Knoten {name}',
   'recorded.origin.api': 'API',
   'recorded.origin.browser': 'Browser',
-  'recorded.origin.cli': 'Kommandozeile',
+  'recorded.origin.cli': 'Befehlszeile',
   'recorded.origin.demo': 'Demo',
   'recorded.origin.desktop': 'Desktop-App',
   'recorded.origin.folder': 'Bereitstellungsordner',

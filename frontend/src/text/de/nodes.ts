@@ -56,7 +56,7 @@ export const nodes = {
   'join.revoke.help': 'Mit diesem Token kann kein Knoten mehr beitreten. Bereits beigetretene Knoten sind nicht betroffen.',
   'join.revokeOne': 'Token {id} widerrufen',
   'join.same': 'Zeigt der neue Host diesen Code?',
-  'join.sqlite': 'Die Datenbank dieses Clusters ist eine SQLite-Datei. Für Knoten auf anderen Hosts migrieren Sie sie zuerst auf einen Datenbankserver:',
+  'join.sqlite': 'Die Datenbank dieses Clusters ist eine SQLite-Datei. Für Knoten auf anderen Hosts benötigen Sie einen Datenbankserver.',
   'join.sqlite.migrate': 'Datenbank migrieren',
   'join.step.heard': 'erreichbar',
   'join.step.joined': 'zugelassen',
