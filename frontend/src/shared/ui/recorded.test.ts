@@ -9,7 +9,7 @@ test('actors and origins have labels, and accounts retain their names', () => {
 
 test.each([
   ['account/admin', 'Account admin'], ['node/node-2', 'Node node-2'], ['outgoing/erp', 'Connection erp'],
-  ['workflow/buy/order/1', 'Run order/1 (buy)'], ['pay/A1', 'pay/A1'], ['node', 'node'],
+  ['workflow/buy/order/1', 'Run order/1 (buy)'], ['once/pay/A1', 'Operation pay/A1'], ['pay/A1', 'pay/A1'], ['node', 'node'],
 ])('the subject %s is shown as %s', (subject, label) => {
   expect(subjectLabel(subject)).toBe(label)
 })

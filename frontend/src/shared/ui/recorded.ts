@@ -44,6 +44,6 @@ export function runLabel(path: string): string {
 export function subjectLabel(subject = ''): string {
   const [kind, ...rest] = subject.split('/')
   const name = rest.join('/')
-  if (name && (kind === 'account' || kind === 'node')) return t(`recorded.${kind}`, { name })
+  if (name && (kind === 'account' || kind === 'node' || kind === 'once' || kind === 'topic')) return t(`recorded.${kind}`, { name })
   return name && kind === 'workflow' ? runLabel(name) : labelOfID(subject)
 }

@@ -36,7 +36,7 @@ export const accounts = {
   'credentials.kind': 'Zugang',
   'credentials.kind.access': 'Zugriffstoken',
   'credentials.kind.join': 'Beitrittstoken',
-  'credentials.kind.outage': 'Anmeldung während eines ODB-Ausfalls',
+  'credentials.kind.outage': 'Anmeldung während eines Datenbankausfalls',
   'credentials.kind.renewable': 'Desktop-App',
   'credentials.kind.session': 'Browsersitzung',
   'credentials.kind.sign_in': 'Anmeldetoken',

@@ -73,6 +73,7 @@ export const audit = {
   'audit.actions.pauseSchedule': 'Zeitplaner pausieren',
   'audit.actions.ping': 'Verbindung testen',
   'audit.actions.planMerge': 'Zusammenführung planen',
+  'audit.actions.publish': 'Nachricht veröffentlichen',
   'audit.actions.putDefinition': 'Definition ändern',
   'audit.actions.putKeyValue': 'Eintrag setzen',
   'audit.actions.refusedAttempts': 'Abgelehnte Versuche',

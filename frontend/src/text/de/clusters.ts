@@ -14,7 +14,7 @@ export const clusters = {
   'add.exists': 'Dieser Cluster steht schon in der Liste.',
   'add.fingerprint': 'Fingerabdruck',
   'add.go': 'Cluster hinzufügen',
-  'add.help': 'Geben Sie die Adresse eines Knotens ein, etwa https://host:8183 oder ssh://user@relay/18183, oder fügen Sie den signalbox://-Link ein, den signalbox up ausgibt.',
+  'add.help': 'Geben Sie die Adresse eines Knotens ein, etwa https://host:8183 oder ssh://user@relay/18183, oder fügen Sie den signalbox://-Link aus der Einrichtung des Clusters ein.',
   'add.link': 'Verbindungslink',
   'add.look': 'Verbindung testen',
   'add.matches': 'Der Cluster ist erreichbar, und sein Fingerabdruck passt zum Link.',

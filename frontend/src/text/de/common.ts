@@ -28,7 +28,7 @@ export const common = {
   'column.name': 'Name',
   'column.node': 'Knoten',
   'column.nodes': 'Knoten',
-  'column.odb': 'ODB',
+  'column.odb': 'Datenbank',
   'column.p99': 'p99 ms',
   'column.package': 'Paket',
   'column.partners': 'Verbindungen',

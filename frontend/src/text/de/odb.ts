@@ -29,7 +29,7 @@ export const odb = {
   'odb.differs.help': 'Es gibt keine Mehrheit gleicher Replikate; welches richtig ist, ist daher unbekannt. Starten Sie fehlende Knoten und prüfen Sie erneut. Bleibt der Unterschied, entscheiden Sie, welche Knoten fehlerhaft sind, entfernen Sie diese und fügen Sie sie mit leerem Datenverzeichnis wieder hinzu.',
   'odb.differs.state': 'weicht ab',
   'odb.do': 'Empfehlung',
-  'odb.dsn': 'DSN der neuen Datenbank',
+  'odb.dsn': 'Adresse der neuen Datenbank',
   'odb.dsn.help': 'Einschließlich Passwort; wird verschlüsselt gespeichert und nicht mehr angezeigt. Geben Sie „replicated“ ein, um die Datenbank auf den Knoten zu replizieren.',
   'odb.follows': 'Der Knoten, der die Migration ausgeführt hat, schaltet so bald wie möglich um.',
   'odb.found': 'Gefunden',

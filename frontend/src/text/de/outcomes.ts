@@ -2,7 +2,7 @@ import type { outcomes as en } from '../en/outcomes'
 import type { Text } from '../text'
 
 export const outcomes = {
-  'outcomes.all': 'Alle Idempotenzschlüssel',
+  'outcomes.all': 'Alle Vorgänge',
   'outcomes.column.connection': 'Verbindung',
   'outcomes.column.keys': 'Geschäftsschlüssel',
   'outcomes.column.operation': 'Vorgang',

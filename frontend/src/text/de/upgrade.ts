@@ -15,7 +15,7 @@ export const upgrade = {
   'upgrade.help': 'Stellt alle Knoten, auch Witness-Knoten, nacheinander auf ein signiertes Release um. Das Upgrade läuft weiter, wenn Sie diese Seite schließen.',
   'upgrade.impossible': 'Nicht möglich',
   'upgrade.members': 'Mitglieder',
-  'upgrade.migrates': 'Dieses Release migriert die ODB. Jeder Knoten testet es, bevor das erste Mitglied wechselt.',
+  'upgrade.migrates': 'Dieses Release migriert die Datenbank. Jeder Knoten testet es, bevor das erste Mitglied wechselt.',
   'upgrade.missing': '{name} wurde nicht ausgewählt. Jede Programmdatei zusammen mit ihrer .minisig-Datei auswählen.',
   'upgrade.needed': 'Keine Programmdatei gewählt',
   'upgrade.platform': 'Plattform',

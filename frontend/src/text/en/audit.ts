@@ -72,6 +72,7 @@ export const audit = {
   'audit.actions.pauseSchedule': 'Pause scheduler',
   'audit.actions.ping': 'Ping connection',
   'audit.actions.planMerge': 'Plan merge',
+  'audit.actions.publish': 'Publish message',
   'audit.actions.putDefinition': 'Update definition',
   'audit.actions.putKeyValue': 'Set state entry',
   'audit.actions.refusedAttempts': 'Rejected attempts',

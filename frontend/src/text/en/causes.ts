@@ -119,7 +119,7 @@ export const causes = {
   'phrase.rerun.signals': 'Earlier signals and approvals no longer count, and must be sent again: {names}',
   'phrase.rerun.steps': 'These steps have no undo, and happen a second time: {names}',
   'phrase.upgrade.disabled': 'Remote upgrades are turned off in the settings on the host.',
-  'phrase.upgrade.noKey': 'No trusted signing key. Add the release’s public key to the settings on the host, then restart the node. Details names the setting.',
+  'phrase.upgrade.noKey': 'No trusted signing key. Add the release’s public key to the settings on the host, then restart the node. The setting is named under Details.',
   'phrase.upgrade.older': 'The node has not started yet, or its release must be upgraded on its host.',
   'phrase.zone': '{value} is not a known time zone. Use a name such as {example}.',
   'summary.backend': 'The load balancer sends no new requests to this node.',
