@@ -169,10 +169,12 @@ async function german({ page, step, look, at }) {
       await page.locator('.message-error:not(:empty)').first().waitFor()
       await look('messages-german')
       const hidden = await page.locator('.scroll').evaluate((list) => list.scrollWidth - list.clientWidth)
+      const truncated = await page.locator('.bar .health > .cut').evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).length)
       await at('/flow')
       await page.locator('.flow-card').first().waitFor()
       await look('flow-german')
       assert.equal(hidden, 0, 'no column is out of view')
+      assert.equal(truncated, 0, 'the health summary wraps')
     } finally {
       await language('Menü', 'English')
     }

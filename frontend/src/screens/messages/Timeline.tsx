@@ -27,7 +27,7 @@ function Line({ cluster, cid, row: { span, depth, left, width, after }, several 
   const name = span.name || kindText(span.kind)
   return (
     <li data-kind={span.kind} data-bad={!!span.error || undefined}>
-      <span className="span-name cut" style={{ paddingLeft: Math.min(depth, 12) * 14 }} title={`${kindText(span.kind)} ${span.name}`}>
+      <span className="span-name" style={{ paddingLeft: Math.min(depth, 12) * 14 }} title={`${kindText(span.kind)} ${span.name}`}>
         {to ? <a href={to}>{name}</a> : name} {span.name && <span className="quiet small">{span.operation ?? kindText(span.kind)}</span>}
       </span>
       {several && <span className="quiet small cut">{span.node}</span>}

@@ -5,7 +5,7 @@ import { type KeyboardEvent, memo, type ReactNode, useEffect, useMemo, useRef } 
 import { t } from '../../text'
 import type { ShownColumn, TableProps } from './DataTable'
 import { between } from './rows'
-import { grownBy, track, useFitted } from './useFitted'
+import { checkboxWidth, declaredWidth, useFitted } from './useFitted'
 
 const headHeight = 32
 
@@ -25,10 +25,10 @@ interface GridProps<Row> extends Omit<TableProps<Row>, 'filters'> {
 export function Grid<Row>(props: GridProps<Row>) {
   const { shown, visible, id, open, selected, label, chosen, filters, onReset, rowHeight = headHeight } = props
   const scroll = useRef<HTMLDivElement>(null)
-  useFitted(scroll, shown, selected ? 1 : 0)
+  useFitted(scroll, shown, selected !== undefined)
   const rows = useVirtualizer({ count: visible.length, getScrollElement: () => scroll.current, estimateSize: () => rowHeight, overscan: 12 })
-  const template = (selected ? '34px ' : '') + shown.map((column, i) => (column.width ? track(i, column.width) : 'minmax(' + (column.least ?? 120) + 'px, 1fr)')).join(' ')
-  const width = (selected ? 34 : 0) + shown.reduce((sum, column) => sum + (column.width ?? column.least ?? 120), 0)
+  const unmeasured = shown.map((column) => `minmax(0, ${declaredWidth(column)}fr)`).join(' ')
+  const template = `${selected ? `${checkboxWidth}px ` : ''}var(--fit-tracks, ${unmeasured})`
   const head = filters ? 2 * headHeight : headHeight
   const act = useRowActs(props, (index) => {
     rows.scrollToIndex(index)
@@ -36,7 +36,7 @@ export function Grid<Row>(props: GridProps<Row>) {
   })
   return (
     <div className="scroll" ref={scroll} tabIndex={-1}>
-      <div className="table" role="grid" aria-label={label} aria-rowcount={visible.length + 1} style={{ height: rows.getTotalSize() + head, minWidth: `calc(${width}px + ${grownBy})` }}>
+      <div className="table" role="grid" aria-label={label} aria-rowcount={visible.length + 1} data-compact={rowHeight === headHeight || undefined} style={{ height: rows.getTotalSize() + head }}>
         <Heads {...props} template={template} />
         {filters && <Filters {...props} filters={filters} template={template} />}
         {visible.length === 0 && <div className="blank" style={{ position: 'absolute', top: head, left: 0 }}><p>{t('list.nothing')}</p><Button variant="default" onClick={onReset}>{t('list.reset')}</Button></div>}

@@ -8,8 +8,9 @@ export interface Column<Row> {
   /** Offered as a filter with these values. */
   options?: string[]
   align?: 'right'
+  /** The usual width of a column with short values, which the table avoids wrapping. */
   width?: number
-  /** Least width of a column that takes what is left. */
+  /** The width down to which long values may be wrapped or truncated. */
   least?: number
   /** Shown without being chosen. */
   standard?: boolean

@@ -1,73 +1,89 @@
-// Widths by what is in the columns: fonts differ, so no number of pixels is right everywhere.
-import { type RefObject, useEffect, useLayoutEffect, useReducer, useRef } from 'react'
+// Sizes the columns of a table by their content, because text widths depend on the language and the data.
+import { type RefObject, useLayoutEffect, useRef } from 'react'
 
-/** Cells may widen their column by so much; a head is never cut. */
+/** Cells can raise the minimum width of a column to this multiple of its `width`. */
 const most = 1.5
+export const checkboxWidth = 34
 
 interface Sized {
   id: string
   width?: number
+  least?: number
 }
 
-/** How wide a column has to be for what was measured in it: never less than before. */
-export function fitted(width: number, now: number, head: number, cells: number): number {
-  return Math.ceil(Math.max(now, head, Math.min(cells, width * most)))
+/** A column's widths in pixels. */
+interface Fit {
+  /** The table scrolls sideways instead of going below this width. */
+  minimum: number
+  /** Shows every cell on one line. */
+  content: number
+  declared: number
 }
 
-/** The track of a column with a width of its own: wider once useFitted has measured more. */
-export const track = (index: number, width: number) => `var(--fit-${index}, ${width}px)`
+export const declaredWidth = ({ width, least }: Sized): number => width ?? least ?? 120
 
-/** Added to the least width of the table for what its columns have grown. */
-export const grownBy = 'var(--fit-more, 0px)'
+/** The widths of a column, from its heading and its widest cell. A heading is never truncated. */
+export function fitted(column: Sized, head: number, cells: number): Fit {
+  const declared = declaredWidth(column)
+  const limit = column.width === undefined ? declared : declared * most
+  return { minimum: Math.ceil(Math.max(head, Math.min(cells, limit))), content: Math.ceil(Math.max(head, cells)), declared }
+}
 
-/** Keeps the columns of the table below grid as wide as their heads and cells need; skip cells stand before them. */
-export function useFitted(grid: RefObject<HTMLElement | null>, shown: readonly Sized[], skip: number): void {
-  const grown = useRef(new Map<string, number>())
-  const [, remeasure] = useReducer((n: number) => n + 1, 0)
-  // A bundled font can arrive after the first measurement.
-  useEffect(() => {
-    const fonts = document.fonts as FontFaceSet | undefined
-    fonts?.addEventListener('loadingdone', remeasure)
-    return () => fonts?.removeEventListener('loadingdone', remeasure)
-  }, [])
-  // After each drawing, for other rows are in sight then.
+const sum = (fits: readonly Fit[], width: keyof Fit): number => fits.reduce((total, fit) => total + fit[width], 0)
+
+/** Grid tracks that grow to their content first, and then share the rest by their declared widths. */
+export function tracksOf(fits: readonly Fit[], reserved: number): string {
+  const spare = `max(0px, 100% - ${reserved + sum(fits, 'content')}px)`
+  const declared = sum(fits, 'declared')
+  return fits.map((fit) => `minmax(${fit.minimum}px, calc(${fit.content}px + ${spare} * ${fit.declared} / ${declared}))`).join(' ')
+}
+
+/** The single-line width of each cell. app.css removes the cells' limits while data-measuring is set. */
+function measure(grid: HTMLElement, rows: readonly Element[][]): number[][] {
+  grid.toggleAttribute('data-measuring', true)
+  const widths = rows.map((cells) => cells.map((cell) => cell.getBoundingClientRect().width))
+  grid.toggleAttribute('data-measuring', false)
+  return widths
+}
+
+/** `widest` retains each column's widest cell so far, so that scrolling does not move the columns back and forth. */
+function fitColumns(grid: HTMLElement, shown: readonly Sized[], selectable: boolean, widest: Map<string, number>): void {
+  const rows = [...grid.querySelectorAll('.tr:not(.filters)')].map((row) => [...row.children].slice(selectable ? 1 : 0))
+  const [heads = [], ...body] = measure(grid, rows)
+  const hidden = !heads[0]
+  if (hidden) {
+    grid.style.removeProperty('--fit-tracks')
+    return
+  }
+  const fits = shown.map((column, i) => {
+    const cells = Math.max(widest.get(column.id) ?? 0, ...body.map((widths) => widths[i] ?? 0))
+    widest.set(column.id, cells)
+    const fit = fitted(column, heads[i] ?? 0, cells)
+    for (const [row, widths] of body.entries()) rows[row + 1]?.[i]?.toggleAttribute('data-long', (widths[i] ?? 0) > fit.minimum)
+    return fit
+  })
+  const reserved = selectable ? checkboxWidth : 0
+  grid.style.setProperty('--fit-tracks', tracksOf(fits, reserved))
+  grid.style.setProperty('--fit-width', `${reserved + sum(fits, 'minimum')}px`)
+}
+
+/** Sets --fit-tracks and --fit-width on grid whenever its content changes, and data-long on cells that may need two lines. */
+export function useFitted(grid: RefObject<HTMLElement | null>, shown: readonly Sized[], selectable: boolean): void {
+  const widest = useRef(new Map<string, number>())
   useLayoutEffect(() => {
     const { current } = grid
-    if (!current) return
-    const rows = [...current.querySelectorAll('.tr.body')]
-    const heads = current.querySelector('.tr.thead')?.children
-    const needs = shown.map(({ id, width }, i) => {
-      if (width === undefined) return 0
-      const head = heads?.[i + skip]
-      const edges = paddingOf(head)
-      return fitted(width, grown.current.get(id) ?? width, textWidth(head) + edges, Math.max(0, ...rows.map((row) => textWidth(row.children[i + skip]))) + edges)
-    })
-    let more = 0
-    for (const [i, { id, width }] of shown.entries()) {
-      const need = needs[i] ?? 0
-      if (width === undefined || need <= width) {
-        current.style.removeProperty(`--fit-${i}`)
-        continue
-      }
-      grown.current.set(id, need)
-      current.style.setProperty(`--fit-${i}`, `${need}px`)
-      more += need - width
+    if (!current) return undefined
+    const fit = () => fitColumns(current, shown, selectable, widest.current)
+    fit()
+    // Cells also change without a render of the table, such as relative times.
+    const observer = new MutationObserver(fit)
+    observer.observe(current, { childList: true, characterData: true, subtree: true })
+    // A bundled font can arrive after the first measurement.
+    const fonts = document.fonts as FontFaceSet | undefined
+    fonts?.addEventListener('loadingdone', fit)
+    return () => {
+      observer.disconnect()
+      fonts?.removeEventListener('loadingdone', fit)
     }
-    current.style.setProperty('--fit-more', `${more}px`)
-  })
-}
-
-/** What a cell has beside its text. */
-function paddingOf(cell: Element | undefined): number {
-  if (!cell) return 0
-  const { paddingLeft, paddingRight } = getComputedStyle(cell)
-  return parseFloat(paddingLeft) + parseFloat(paddingRight)
-}
-
-/** How wide the texts of a cell are, to parts of a pixel: scrollWidth rounds, and a head of 57.4 px is cut in 57. */
-function textWidth(cell: Element | undefined): number {
-  if (!cell) return 0
-  const range = document.createRange()
-  range.selectNodeContents(cell.querySelector('.th') ?? cell)
-  return range.getBoundingClientRect().width
+  }, [grid, shown, selectable])
 }
