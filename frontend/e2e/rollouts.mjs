@@ -124,7 +124,7 @@ async function outage({ page, step, look, button, home, rig, desktop, test, nort
   await step('Home lists the alerts of all clusters, and their versions and backup ages', async () => {
     await home()
     await page.getByRole('row', { name: /North.*\d+\.\d+|North.*dev/ }).getByText('No backup').waitFor()
-    await page.getByRole('tab', { name: /^Alerts/ }).click()
+    await page.getByRole('tab', { name: /^Problems/ }).click()
     await page.getByRole('row', { name: /West.*Critical/ }).waitFor()
     await look('home-alerts')
   })

@@ -17,6 +17,7 @@ import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { readable } from '../../shared/ui/readable'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
+import { StatusBadge, type Tone } from '../../shared/ui/Status'
 import { Tabs } from '../../shared/ui/Tabs'
 import { Ago } from '../../shared/ui/time'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
@@ -88,7 +89,7 @@ function columnsOfAccounts(cluster: string, ask: ((asked: Asked) => void) | unde
         ? <Button size="compact-xs" variant="subtle" title={t('factor.of', { name: row.name })} onClick={() => ask({ what: 'factor', account: row })}>{factorState(row.second_factor)}</Button>
         : factorState(row.second_factor)),
     },
-    { id: 'state', title: t('column.state'), standard: true, width: 100, value: (row) => (row.disabled ? t('account.disabled') : locked(row) ? t('account.locked') : t('account.active')) },
+    { id: 'state', title: t('column.state'), standard: true, width: 100, value: (row) => statusOf(row).label, show: (row) => <StatusBadge {...statusOf(row)} /> },
     { id: 'created', title: t('account.created'), width: 120, value: (row) => row.created, show: (row) => <Ago at={row.created} /> },
   ]
   if (!ask) return columns
@@ -104,6 +105,11 @@ function columnsOfAccounts(cluster: string, ask: ((asked: Asked) => void) | unde
 }
 
 const locked = (account: Account) => account.locked_until !== undefined && Date.parse(account.locked_until) > Date.now()
+
+function statusOf(account: Account): { tone: Tone; label: string } {
+  if (account.disabled) return { tone: 'stopped', label: t('account.disabled') }
+  return locked(account) ? { tone: 'warning', label: t('account.locked') } : { tone: 'ok', label: t('account.active') }
+}
 
 function Edit({ cluster, account, onClose }: { cluster: Cluster; account: Account | undefined; onClose: () => void }) {
   const queries = useQueryClient()

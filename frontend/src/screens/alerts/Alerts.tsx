@@ -55,8 +55,9 @@ function NoAlerts({ cluster }: { cluster: Cluster }) {
   const health = useHealth(cluster)
   const n = (health?.findings.length ?? 0) + (health?.omitted ?? 0)
   return (
-    <Blank icon={CircleCheck} title={t('alerts.none')}>
+    <Blank icon={CircleCheck} title={t('alerts.none')} help={t('alerts.none.help')}>
       {n > 0 && <p className="quiet"><a href={href(['c', cluster.id])}>{t('alerts.pending', { n })}</a></p>}
+      <a href={href(['c', cluster.id, 'alert-rules'])}>{t('alerts.viewRules')}</a>
     </Blank>
   )
 }

@@ -32,7 +32,7 @@ export function Backends({ cluster, list, nodes, ask }: Props) {
             <th className="right">{t('node.weight')}</th>
             <th className="right">{t('figure.inFlight')}</th>
             <th className="right">{t('column.rate')}</th>
-            <th className="right" title={t('balancer.times.help')}>{t('balancer.times')}</th>
+            <th className="right" title={t('balancer.times.help')}><div className="whole">{t('balancer.latency')}</div><div className="whole">{t('balancer.times')}</div></th>
             <th className="right" title={t('balancer.errors.help')}>{t('balancer.errors')}</th>
             <th className="right" title={t('balancer.retried.help')}>{t('balancer.retried')}</th>
             <th className="right" title={t('balancer.ejected.help')}>{t('balancer.ejected')}</th>

@@ -47,7 +47,7 @@ const text = (row: RequestRecord) => [row.method, row.path, row.host, row.client
 function List({ cluster, which }: { cluster: Cluster; which: Which }) {
   const list = useRecords(cluster, which)
   const columns = useMemo(() => (which === 'running' ? runningColumns() : failedColumns()), [which])
-  const empty = which === 'running' ? <Blank title={t('balancer.running.none')} /> : <Blank title={t('balancer.failed.none')}><p className="quiet">{t('balancer.failed.none.help')}</p></Blank>
+  const empty = <Blank title={t(`balancer.${which}.none`)} help={t(`balancer.${which}.none.help`)}><a href={href(['c', cluster.id, 'statistics'])}>{t('balancer.statistics')}</a></Blank>
   return (
     <Shown of={list}>
       {({ items, count }) => (

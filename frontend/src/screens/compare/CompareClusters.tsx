@@ -5,7 +5,7 @@ import { useQuery } from '@tanstack/react-query'
 import { GitCompareArrows } from 'lucide-react'
 import { type ReactNode, useMemo, useState } from 'react'
 import * as api from '../../api/operations'
-import { useKinds } from '../../api/queries'
+import { useFixed, useKinds } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, IntegrationSummary, Kind, State } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
@@ -33,6 +33,7 @@ interface Side {
 export default function CompareClusters({ clusters, route }: { clusters: Cluster[]; route: Route }) {
   const query = route.query
   const side = (id: string | undefined, at: string | undefined): Side => ({ cluster: clusters.find((one) => one.id === id), revision: at && /^\d+$/.test(at) ? Number(at) : undefined })
+  const fixed = useFixed()
   const first = clusters.find((one) => one.state === 'up' && one.signed_in_as)
   const a = side(query.a ?? first?.id, query.at)
   const b = side(query.b ?? clusters.find((one) => one.id !== a.cluster?.id && one.state === 'up' && one.signed_in_as)?.id, query.bt)
@@ -51,7 +52,7 @@ export default function CompareClusters({ clusters, route }: { clusters: Cluster
         <Pick label={t('drift.b')} side={b} clusters={clusters} onChange={(id) => show({ b: id, bt: undefined })} onRevision={(bt) => show({ bt })} />
       </FilterBar>
       {clusters.length === 0 || !a.cluster || !b.cluster
-        ? <Blank icon={GitCompareArrows} title={t('drift.choose')}><p className="quiet">{t('drift.choose.help')}</p></Blank>
+        ? <Blank icon={GitCompareArrows} title={t('drift.choose')} help={t('drift.choose.help')}>{!fixed && <a href={href(['add'])}>{t('drift.addCluster')}</a>}</Blank>
         : <Both key={[a.cluster.id, a.revision, b.cluster.id, b.revision].join()} a={{ ...a, cluster: a.cluster }} b={{ ...b, cluster: b.cluster }} only={query.only} to={(key) => href(['compare'], { a: a.cluster?.id, at: query.at, b: b.cluster?.id, bt: query.bt, only: key })} />}
     </div>
   )

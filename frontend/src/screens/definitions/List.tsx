@@ -12,7 +12,7 @@ import { go, href } from '../../shared/router/router'
 import { saveText } from '../../shared/ui/file'
 import { kindPlural, kindTitle, newKindText } from '../../shared/ui/kinds'
 import { PageHeader } from '../../shared/ui/PageHeader'
-import { Blank, Loading, Shown } from '../../shared/ui/states'
+import { Loading, Shown } from '../../shared/ui/states'
 import { toYAML } from '../../shared/values/yaml'
 import { t } from '../../text'
 import { hasDefaults } from './aids'
@@ -20,6 +20,7 @@ import { Bulk, type BulkAct } from './Bulk'
 import { useCertificateColumns } from './certificates/summaries'
 import { searchText } from './columns'
 import { draftsOf } from './draft'
+import { NoDefinitions } from './NoDefinitions'
 import { useColumns } from './useColumns'
 
 const Settings = lazy(() => import('./Settings'))
@@ -64,7 +65,7 @@ function List({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
           <DataTable
             name={kind.name} label={kindTitle(kind)} rows={rows} columns={columns} id={id} text={searchText}
             open={(row) => href(['c', cluster.id, 'd', kind.name, row.name])}
-            empty={<Blank title={t('definition.empty', { kind: kindPlural(kind) })} help={t(add ? 'definition.empty.help' : 'definition.empty.role')}>{add}</Blank>}
+            empty={<NoDefinitions kind={kind} add={add} />}
             selected={(picked, clear) => <Acts kind={kind} fields={fields} writes={writes} picked={picked} onAct={(what) => setBulk({ rows: picked, what, clear })} />}
           />
         )}

@@ -46,7 +46,10 @@ function HeatMap({ map }: { map: LoadMap }) {
           }),
         ])}
       </div>
-      <p className="small quiet">{cell ? <><strong>{spanOf(cell)}</strong> {t('jobs.calls', { n: cell.calls })} {cell.jobs.join(', ')}</> : <>{map.baseline > 0 && t('jobs.load.baseline', { n: map.baseline })} {t('jobs.load.help')}</>}</p>
+      <div className="load-legend small quiet" aria-hidden>
+        0{[0, 1, 2, 3, 4, 5].map((level) => <span key={level} className="cell" data-level={level} />)}{t('jobs.calls', { n: map.most })}
+      </div>
+      <p className="small quiet">{cell ? <><strong>{spanOf(cell)}</strong> {t('jobs.calls', { n: cell.calls })} {cell.jobs.join(', ')}</> : t('jobs.load.help')}</p>
     </div>
   )
 }

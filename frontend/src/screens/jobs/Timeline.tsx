@@ -64,6 +64,7 @@ function Lines({ cluster, jobs, calls, within }: { cluster: Cluster; jobs: reado
           <div key={change.at + change.by} className="clock-change" aria-hidden style={{ '--at': change.place } as React.CSSProperties}><span>{change.by > 0 ? '+' : '−'}{took(Math.abs(change.by))}</span></div>
         ))}
       </div>
+      <p className="timeline-legend small quiet">{t('jobs.timeline.hatched', { n: most })}</p>
       {changes.map((change) => (
         <p key={change.at + change.by} className="small clock-text">
           {t(change.by > 0 ? 'jobs.clocks.forward' : 'jobs.clocks.back', { by: took(Math.abs(change.by)), zones: change.zones.slice(0, 3).join(', '), at: moment(change.at) })}

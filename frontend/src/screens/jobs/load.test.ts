@@ -20,14 +20,14 @@ it('two parts of one hour count together', () => {
 })
 
 it('few calls are seen beside many', () => {
-  expect([0, 1, 20, 50, 100].map((calls) => levelOf(calls, { least: 1, most: 100 }))).toEqual([0, 1, 2, 3, 5])
-  expect([12, 13].map((calls) => levelOf(calls, { least: 12, most: 13 }))).toEqual([2, 2])
+  expect([0, 1, 20, 50, 100].map((calls) => levelOf(calls, { most: 100 }))).toEqual([0, 1, 1, 2, 5])
+  expect([12, 13].map((calls) => levelOf(calls, { most: 13 }))).toEqual([4, 5])
 })
 
-it('a frequent job is the baseline, so only the other hours are coloured', () => {
+it('a frequent job is the baseline, so only the other hours stand out', () => {
   const steady = Array.from({ length: 700 }, (_, i) => load(1, 16 + i, 60, 'frequent'))
   expect(mapOf(steady, start)).toMatchObject({ baseline: 60, most: 0, busiest: [] })
   const map = mapOf([...steady, load(2, 2, 1, 'nightly'), load(3, 2, 1, 'nightly')], start)
-  expect(map.cells.flat().filter((cell) => cell && levelOf(cell.calls, map) > 0)).toEqual(map.busiest)
+  expect(map.cells.flat().filter((cell) => cell && levelOf(cell.calls, map) === 5)).toEqual(map.busiest)
   expect(map.busiest.map((cell) => cell.calls)).toEqual([61, 61])
 })

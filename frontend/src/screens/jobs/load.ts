@@ -13,10 +13,9 @@ export interface LoadMap {
   days: number[]
   /** By day, then by hour; undefined where clocks leave the hour out. */
   cells: (Cell | undefined)[][]
-  /** Runs in the median hour. Only hours above it are coloured, so that a frequent job does not fill the map. */
+  /** Runs in the median hour. Only hours above it count as busy. */
   baseline: number
-  /** The fewest runs in an hour above the baseline, and the most; 0 if no hour is above it. */
-  least: number
+  /** Runs in the busiest hour; 0 if no hour is above the baseline. */
   most: number
   busiest: Cell[]
 }
@@ -42,7 +41,7 @@ export function mapOf(loads: readonly HourLoad[], now: number, count = 30): Load
   const baseline = hours.map((cell) => cell.calls).sort((a, b) => a - b)[Math.floor(hours.length / 2)] ?? 0
   const busy = hours.filter((cell) => cell.calls > baseline)
   busy.sort((a, b) => b.calls - a.calls || a.at - b.at)
-  return { days, cells, baseline, least: busy.at(-1)?.calls ?? 0, most: busy[0]?.calls ?? 0, busiest: busy.slice(0, 5) }
+  return { days, cells, baseline, most: busy[0]?.calls ?? 0, busiest: busy.slice(0, 5) }
 }
 
 function emptyCell(start: number, hour: number): Cell | undefined {
@@ -51,8 +50,7 @@ function emptyCell(start: number, hour: number): Cell | undefined {
   return at.getHours() === hour ? { at: at.getTime(), calls: 0, jobs: [] } : undefined
 }
 
-/** How strongly an hour is coloured: 0 up to the baseline, 1 for the emptiest of the others, 5 for the busiest; 2 for all when none stands out. */
-export function levelOf(calls: number, { least, most }: Pick<LoadMap, 'least' | 'most'>): number {
-  if (calls < least) return 0
-  return most < 1.5 * least ? 2 : 1 + Math.round((4 * (calls - least)) / (most - least || 1))
+/** The color level of an hour: 0 without runs, then 1 to 4 in proportion to its runs. Only the busiest hours have 5. */
+export function levelOf(calls: number, { most }: Pick<LoadMap, 'most'>): number {
+  return calls >= most ? 5 : Math.ceil((4 * calls) / most)
 }

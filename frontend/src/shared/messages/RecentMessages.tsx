@@ -28,7 +28,7 @@ export function RecentMessages({ cluster, filter }: { cluster: Cluster; filter: 
         {({ items, coverage }) => (
           <>
             <Missing coverage={coverage} />
-            {items.length === 0 ? <p className="quiet">{t('messages.empty')}</p> : <Rows cluster={cluster} items={items} />}
+            {items.length === 0 ? <p className="quiet">{t('messages.empty')}. {t('messages.empty.help')}</p> : <Rows cluster={cluster} items={items} />}
           </>
         )}
       </Shown>

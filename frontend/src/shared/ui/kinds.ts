@@ -13,10 +13,13 @@ export const kindTitle = (kind: Named): string => translate(kind, (name) => opti
 /** The singular: "Connection". */
 export const kindName = (kind: Named): string => translate(kind, (name) => optionalText(`kinds.one.${name}`))
 
+/** Kinds whose title starts with a product name. */
+const productNames = new Set(['redis', 'userconfig'])
+
 /** English lowercases a noun inside a sentence. Product names and the server's titles stay as they are. */
 function inSentence(kind: Named, title: string): string {
   const name = typeof kind === 'string' ? kind : kind.name
-  return currentLanguage() === 'en' && name !== 'redis' && optionalText(`kinds.one.${name}`) ? title.toLowerCase() : title
+  return currentLanguage() === 'en' && !productNames.has(name) && optionalText(`kinds.one.${name}`) ? title.toLowerCase() : title
 }
 
 /** "New connection" */

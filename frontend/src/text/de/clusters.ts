@@ -60,7 +60,7 @@ export const clusters = {
   'found.take': 'Wählen',
   'home.alerts.down': 'Der Cluster ist nicht erreichbar',
   'home.alerts.unknown': 'Der Zustand des Clusters ist unbekannt',
-  'home.alertsN': 'Alarme ({n})',
+  'home.alertsN': 'Probleme ({n})',
   'home.all': { one: '{n} Cluster', other: '{n} Cluster' },
   'home.backup': 'Sicherung',
   'home.criticalN': '{n} kritisch',

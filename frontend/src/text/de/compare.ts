@@ -3,6 +3,7 @@ import type { Text } from '../text'
 
 export const compare = {
   'drift.a': 'Von',
+  'drift.addCluster': 'Weiteren Cluster hinzufügen',
   'drift.b': 'Nach',
   'drift.changed': 'Geändert, {name}',
   'drift.choose': 'Wählen Sie zwei Cluster',

@@ -37,7 +37,7 @@ export const common = {
   'column.revision': 'Revision',
   'column.seen': 'Last seen',
   'column.since': 'Since',
-  'column.state': 'State',
+  'column.state': 'Status',
   'column.tag': 'Tag',
   'column.updated': 'Changed',
   'column.version': 'Version',

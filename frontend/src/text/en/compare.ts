@@ -2,6 +2,7 @@ import type { Text } from '../text'
 
 export const compare = {
   'drift.a': 'From',
+  'drift.addCluster': 'Add another cluster',
   'drift.b': 'To',
   'drift.changed': 'Changed, {name}',
   'drift.choose': 'Choose two clusters',

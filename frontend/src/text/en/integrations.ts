@@ -96,7 +96,7 @@ export const integrations = {
   'integrations.skipped.help': 'by a filter or condition',
   'integrations.source': 'Source',
   'integrations.started': 'Started',
-  'integrations.state': 'State',
+  'integrations.state': 'Status',
   'integrations.state.active': 'Healthy',
   'integrations.state.blocked': 'Blocked',
   'integrations.state.disabled': 'Disabled',

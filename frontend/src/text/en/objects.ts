@@ -3,7 +3,7 @@ import type { Text } from '../text'
 export const objects = {
   'objects.address': 'Address',
   'objects.attention': 'Needs attention',
-  'objects.column.health': 'Health',
+  'objects.column.health': 'Status',
   'objects.column.last': 'Last message',
   'objects.column.security': 'Credentials',
   'objects.column.service': 'Service',

@@ -2,7 +2,7 @@ import type { Text } from '../text'
 
 export const preferences = {
   'prefs.clusters': 'Clusters',
-  'prefs.clusters.help': 'Export the cluster list to a file to use it on another machine.',
+  'prefs.clusters.help': 'Export the cluster list to a file to use it on another computer.',
   'prefs.exportAll': 'Export all',
   'prefs.gpu': 'Hardware acceleration',
   'prefs.gpu.always': 'always',
@@ -24,7 +24,7 @@ export const preferences = {
   'vault.current': 'Current passphrase',
   'vault.file': 'Encrypted file with a key file next to it',
   'vault.forget': 'Delete all credentials',
-  'vault.forget.help': 'Signs you out of every cluster on this machine. This is the only option if you have forgotten the passphrase.',
+  'vault.forget.help': 'Signs you out of every cluster on this computer. This is the only option if you have forgotten the passphrase.',
   'vault.forgotten': 'All credentials deleted.',
   'vault.kept': 'Stored in',
   'vault.keyring': 'System keyring',

@@ -19,7 +19,7 @@ export const resume = {
   'resume.reason': 'The cluster is paused because {reason}.',
   'resume.resumed': 'resumed',
   'resume.running': 'The cluster is not paused',
-  'resume.state': 'State',
+  'resume.state': 'Status',
   'resume.title': 'Review and resume',
   'resume.waiting': { one: '{n} item is waiting.', other: '{n} items are waiting.' },
   'resume.warn': 'The cluster then contacts the configured systems, and may send messages or delete files there. Make sure that the original cluster no longer uses them. This cannot be undone.',

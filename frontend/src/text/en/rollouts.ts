@@ -136,7 +136,7 @@ export const rollouts = {
   'rollout.noSource': 'The source cluster cannot be read: {why}',
   'rollout.observe': 'Observation time in seconds',
   'rollout.observe.calls': 'After its change, each cluster counts the affected calls, workflow runs and records for this long.',
-  'rollout.observe.help': 'After its change, each cluster must have no new finding for this long before the next wave starts.',
+  'rollout.observe.help': 'After its change, each cluster must have no new problem for this long before the next wave starts.',
   'rollout.observe.is': 'Observation time: {n} s.',
   'rollout.otherBinary': '{name} differs from the file that this upgrade uploaded first. Choose that file, or start a new upgrade.',
   'rollout.outOfSync': 'not all nodes run the current revision',

@@ -9,7 +9,7 @@ export const window = {
   'drop.package': 'Service package {name}',
   'drop.skipped': { one: '{n} file was skipped: {why}', other: '{n} files were skipped, including {why}' },
   'drop.unknown': 'Unsupported file type. Drop service code (.ts, .js, .py) or configuration (.yaml, .json).',
-  'fault.help': 'Your form input is preserved. An error report without your data is stored on this machine.',
+  'fault.help': 'Your form input is preserved. An error report without your data is stored on this computer.',
   'fault.retry': 'Reload screen',
   'fault.title': 'This screen encountered an error',
   'size.is': '{n}%',

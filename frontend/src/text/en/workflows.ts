@@ -204,7 +204,7 @@ export const workflows = {
   'workflows.skipped': { one: '{n} other run is skipped, because this does not apply to it.', other: '{n} other runs are skipped, because this does not apply to them.' },
   'workflows.sleeping': 'Waiting for a delay to end',
   'workflows.start': 'Start a run',
-  'workflows.state': 'State',
+  'workflows.state': 'Status',
   'workflows.state.cancelled': 'Canceled',
   'workflows.state.done': 'Completed',
   'workflows.state.failed': 'Failed',
