@@ -14,7 +14,6 @@ async function homeIsShown(kit, clusters) {
 
 /** The list is complete when the sidebar counts the approval of each site. */
 async function todoIsShown({ page }, clusters) {
-  await page.getByRole('navigation').getByRole('link', { name: /^To do/ }).click()
   await page.waitForFunction((n) => Number(/^\((\d+)\)/.exec(document.title)?.[1]) >= n, clusters - 1)
   await page.getByText('Open the gate?').first().waitFor()
 }
@@ -30,7 +29,7 @@ async function addApproval({ api, until }) {
 }
 
 /** Returns the median time from a start of the app until a screen is shown. */
-async function startTime(kit, clusters, isShown = homeIsShown) {
+async function startTime(kit, clusters, isShown = homeIsShown, path = '') {
   const { page, desktop, rig } = kit
   const times = []
   while (times.length < rounds) {
@@ -38,7 +37,7 @@ async function startTime(kit, clusters, isShown = homeIsShown) {
     await desktop.stop()
     const began = performance.now()
     Object.assign(desktop, await rig.desktop(desktop.dir))
-    await page.goto(desktop.link)
+    await page.goto(desktop.link + path)
     await isShown(kit, clusters)
     times.push(performance.now() - began)
   }
@@ -59,11 +58,11 @@ export default async function home(kit) {
     await kit.step('after a start of the app, Home shows the health of the clusters and opens the last one', async () => {
       // The nodes share the host with the app, so all of them run during the baseline too.
       await addUpTo(few)
-      const todoBaseline = await startTime(kit, few, todoIsShown)
+      const todoBaseline = await startTime(kit, few, todoIsShown, '#/todo')
       const baseline = await startTime(kit, few)
       if (bench) {
         await addUpTo(count)
-        kit.within(`to do with ${count} clusters (${todoBaseline.toFixed(0)} ms with ${few})`, await startTime(kit, count, todoIsShown), 2000, Math.max(2000, 4 * todoBaseline))
+        kit.within(`to do with ${count} clusters (${todoBaseline.toFixed(0)} ms with ${few})`, await startTime(kit, count, todoIsShown, '#/todo'), 2000, Math.max(2000, 4 * todoBaseline))
         kit.within(`home with ${count} clusters (${baseline.toFixed(0)} ms with ${few})`, await startTime(kit, count), 2000, Math.max(2000, 4 * baseline))
       }
       await healthOf(kit, count).getByText(`Site ${count}`).click()

@@ -41,8 +41,11 @@ export function clusterTodo(cluster: Cluster, list: TodoList | undefined, error?
   return { cluster, coverage, items: known?.items ?? [], current: coverage === 'complete' || coverage === 'incomplete', omitted: known?.omitted ?? 0, gaps: known?.incomplete ?? [] }
 }
 
+/** A list of this age is not read again when a further part of the page starts to poll it. */
+const freshMs = 2000
+
 const observed = (cluster: Cluster, pollMs: number | undefined) =>
-  ({ ...todoQuery(cluster), enabled: isReadable(cluster), refetchInterval: pollMs ?? (false as const), staleTime: pollMs === undefined ? 30_000 : 0 })
+  ({ ...todoQuery(cluster), enabled: isReadable(cluster), refetchInterval: pollMs ?? (false as const), staleTime: pollMs === undefined ? 30_000 : freshMs })
 
 /** Without `pollMs`, it relies on the slow poll of the tab title. */
 export function useTodo(cluster: Cluster, pollMs?: number): ClusterTodo {

@@ -77,7 +77,7 @@ const paused = { id: '1', kind: 'paused', reason: 'backup', subject: 'nightly', 
 
 it('does not urge to resume a test copy', async () => {
   const copy = { ...cluster, copy_of: 'plant' }
-  const { button } = await open(<><ItemCard todo={clusterTodo(copy, { items: [paused] })} item={paused} start={vi.fn()} /><ResumeSchedule cluster={copy} name="nightly" onClose={vi.fn()} /></>)
+  const { button } = await open(<><ItemCard cluster={copy} current item={paused} start={vi.fn()} /><ResumeSchedule cluster={copy} name="nightly" onClose={vi.fn()} /></>)
   expect(button('Resume')?.dataset.variant).toBe('default')
   expect(document.querySelector('[role=dialog]')?.textContent).toContain('depot is a test copy of plant')
 })

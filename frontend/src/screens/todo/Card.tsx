@@ -1,9 +1,9 @@
 // One item of the list: its subject, cluster, age and deadline, and the parts that complete it.
 import { Button } from '@mantine/core'
-import type { ComponentType, ReactNode } from 'react'
+import { type ComponentType, memo, type ReactNode } from 'react'
 import { may, sees } from '../../api/role'
-import { type ClusterTodo, isIntendedPause } from '../../api/todo'
-import type { Rollout, TodoItem } from '../../api/types'
+import { isIntendedPause } from '../../api/todo'
+import type { Cluster, Rollout, TodoItem } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { Age } from '../../shared/todo/Age'
 import { helpOf, rolloutTitle, titleOf, waitingTargets } from '../../shared/todo/describe'
@@ -20,7 +20,16 @@ const bodies: Readonly<Record<string, ComponentType<ItemProps>>> = {
   changed_input: ChangedInput, failed_messages: FailedMessages, paused: Paused, join_request: JoinRequest,
 }
 
-export function ItemCard({ todo: { cluster, current }, item, start }: { todo: ClusterTodo; item: TodoItem; start: (task: Task) => void }): ReactNode {
+interface CardProps {
+  cluster: Cluster
+  /** False if the cluster's list is outdated. */
+  current: boolean
+  item: TodoItem
+  start: (task: Task) => void
+}
+
+/** It is memoized, because the list renders again whenever any cluster responds. */
+export const ItemCard = memo(function ItemCard({ cluster, current, item, start }: CardProps): ReactNode {
   const Body = bodies[item.kind] ?? Other
   const title = titleOf(item)
   return (
@@ -36,7 +45,7 @@ export function ItemCard({ todo: { cluster, current }, item, start }: { todo: Cl
       {current && !may(cluster, item.role) && <p className="small quiet">{sees(cluster, item.role) ? t('todo.readOnly') : t('role.needs', { role: roleName(item.role) })}</p>}
     </article>
   )
-}
+})
 
 export function RolloutCard({ rollout }: { rollout: Rollout }): ReactNode {
   const targets = waitingTargets(rollout)

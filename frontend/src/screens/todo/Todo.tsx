@@ -41,7 +41,7 @@ export default function Todo({ clusters, route }: { clusters: Cluster[]; route: 
       <PageHeader title={t('todo.heading')} help={t('todo.intro')} command={scope.length === 1 && only && { cluster: only, words: ['todo'] }} />
       <Filter clusters={clusters} chosen={chosen} service={service} />
       {rollouts.map((rollout) => <RolloutCard key={rollout.id} rollout={rollout} />)}
-      {rows.slice(0, limit).map(({ todo, item }) => <ItemCard key={`${todo.cluster.id} ${item.id}`} todo={todo} item={item} start={setTask} />)}
+      {rows.slice(0, limit).map(({ todo, item }) => <ItemCard key={`${todo.cluster.id} ${item.id}`} cluster={todo.cluster} current={todo.current} item={item} start={setTask} />)}
       {rows.length > limit && <p><Button variant="default" onClick={() => setLimit(limit + pageSize)}>{t('todo.more', { n: rows.length - limit })}</Button></p>}
       {omitted > 0 && <p className="quiet">{t('todo.omitted', { n: omitted })}</p>}
       <Gaps lists={lists.filter(isUnknown)} />
