@@ -20,7 +20,7 @@ function start(byWindow: boolean) {
 
 test('a folder dragged over the window is told of as an address and does not take the place of the app', () => {
   const seen = start(true)
-  drag('dragenter', ['text/uri-list', 'text/html'])
+  expect(drag('dragenter', ['text/uri-list', 'text/html'])).toBe(true)
   expect(seen.over).toEqual([true])
   expect(drag('dragover', ['text/uri-list', 'text/html'])).toBe(true)
   expect(drag('drop', ['text/uri-list', 'text/html'])).toBe(true)

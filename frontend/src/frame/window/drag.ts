@@ -10,6 +10,7 @@ export function listen(byWindow: boolean, show: (over: boolean) => void, take: (
   let depth = 0
   const enter = (event: DragEvent) => {
     if (!hasFiles(event)) return
+    event.preventDefault() // WebKit opens a file that is released before the first dragover of an element
     depth++
     show(true)
   }
