@@ -30,7 +30,7 @@ export default async function manual(kit) {
   await step('the first screen links to its section, and the manual links to its other pages', async () => {
     await openManual(page)
     await inView(kit, page, 'Find your way')
-    await kit.until(() => page.getByRole('img', { name: 'Home screen with all clusters' }).evaluate((image) => image.naturalWidth > 0), 'the image is loaded')
+    await kit.until(() => page.getByRole('img', { name: 'The list of all clusters' }).evaluate((image) => image.naturalWidth > 0), 'the image is loaded')
     await page.getByRole('link', { name: 'Contents' }).click()
     await page.locator('article a[href$="/operations/backup"]').first().click()
     await heading('Backup and restore')
