@@ -1,9 +1,11 @@
 // Tests the draft of a connection without saving it.
+import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
+import type { MouseEvent } from 'react'
 import { problemOf } from '../../api/http'
 import * as api from '../../api/operations'
 import { isObject } from '../../api/pointer'
-import type { Cluster } from '../../api/types'
+import { CauseCode, type Cluster } from '../../api/types'
 import { withAllowed } from '../../shared/health/allow'
 import { check, type Fault } from '../../shared/form/check'
 import type { Field } from '../../shared/form/model'
@@ -39,10 +41,21 @@ export function useConnectionTest({ cluster, fields, name, spec, onFaults }: Dra
     onError: (error) => { if (problemOf(error).status === 404) next() },
   })
   const current = same(test.variables, spec)
-  return { run, runThen, tested: spec, isPending: test.isPending, result: current ? test.data : undefined, error: current ? test.error : null }
+  return { run, runThen, runWith: test.mutate, tested: spec, isPending: test.isPending, result: current ? test.data : undefined, error: current ? test.error : null }
 }
 
-export function TestResult({ test: { result, error, tested }, onSpec }: { test: ReturnType<typeof useConnectionTest>; onSpec: (spec: unknown) => void }) {
+/** The TLS mode is far down in the form, and its default fails on most mail servers' plain ports. */
+function showTLSMode({ currentTarget }: MouseEvent<HTMLElement>): void {
+  const form = currentTarget.closest('[role="dialog"]') ?? document
+  const input = form.querySelector<HTMLElement>('[data-input="/tls/mode"]')
+  input?.scrollIntoView({ block: 'center' })
+  input?.focus()
+}
+
+/** The types whose URL or driver decides on TLS. */
+const withoutTLSMode: readonly unknown[] = [undefined, 'http', 'sql', 'websocket']
+
+export function TestResult({ test: { result, error, tested, runWith }, onSpec }: { test: ReturnType<typeof useConnectionTest>; onSpec: (spec: unknown) => void }) {
   const problem = error && problemOf(error)
   if (problem && !problem.errors?.length) {
     return <div className="definition-test">{problem.status === 404 ? <div className="box warn" role="status">{t('objects.test.older')}</div> : <Failed error={error} />}</div>
@@ -50,11 +63,18 @@ export function TestResult({ test: { result, error, tested }, onSpec }: { test: 
   if (!result) return null
   const { ok, node, step = '', took_ms: ms } = result
   const allowed = isObject(tested) && withAllowed(tested, addressesToAllow(result.cause))
+  const allow = () => {
+    onSpec(allowed)
+    runWith(allowed)
+  }
+  const hasWrongMode = result.cause?.code === CauseCode.TLSNotOffered && isObject(tested) && !withoutTLSMode.includes(tested.type)
   return (
     <div className="definition-test">
       <div className={ok ? 'box good' : 'box bad'} role="status">
         <strong>{t(ok ? 'objects.test.ok' : 'objects.test.failed', { node, step, ms: number(ms, 1) })}</strong>{' '}
-        <Explained cause={result.cause} text={result.error ?? result.note} onAllow={allowed ? () => onSpec(allowed) : undefined} />
+        <Explained cause={result.cause} text={result.error ?? result.note} onAllow={allowed ? allow : undefined}>
+          {hasWrongMode && <div className="remedy"><Button variant="default" onClick={showTLSMode}>{t('form.tlsMode')}</Button></div>}
+        </Explained>
       </div>
     </div>
   )

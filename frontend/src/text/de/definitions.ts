@@ -97,6 +97,7 @@ export const definitions = {
   'form.system.web': 'Webdienste',
   'form.taken': 'Dieser Name ist bereits vergeben.',
   'form.testAndSave': 'Testen und speichern',
+  'form.tlsMode': 'TLS-Modus ändern',
   'form.undo': 'Rückgängig',
   'form.unsuitable': 'hat den falschen Typ',
   'form.unused': 'Wird bei {title} = {value} nicht verwendet.',

@@ -96,6 +96,7 @@ export const definitions = {
   'form.system.web': 'Web services',
   'form.taken': 'This name is already in use.',
   'form.testAndSave': 'Test and save',
+  'form.tlsMode': 'Change the TLS mode',
   'form.undo': 'Undo',
   'form.unsuitable': 'has the wrong type',
   'form.unused': 'Not used when {title} is {value}.',
