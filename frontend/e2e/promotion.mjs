@@ -77,7 +77,7 @@ async function first({ page, step, look, button, test, prod, copy, compare, ente
     await compare('')
     await button('Promote all changes…').click()
     await page.getByText('Enter 2 variables: erp_url, retries').waitFor()
-    await page.getByText(/^Connection archive gets the source’s .*url/).waitFor()
+    await page.getByText(/^Connection archive gets the source’s .*URL/).waitFor()
     await look('promotion-values')
     await enter(prod, 'variable/erp_url', prod.url)
     await enter(prod, 'variable/retries', 'many')

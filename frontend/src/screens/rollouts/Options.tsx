@@ -2,7 +2,9 @@
 import { Checkbox, NumberInput, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { Rollout, RolloutSource } from '../../api/types'
+import { useIntegrationsOf } from '../../shared/promotion/integrations'
 import { t } from '../../text'
+import { itemLabel } from './labels'
 
 type Options = Required<Pick<Rollout, 'name' | 'observe_seconds' | 'allow_unverified'>>
 
@@ -23,10 +25,14 @@ export function OptionInputs({ promotion, options, onChange }: { promotion: bool
   )
 }
 
-export function Keys({ keys }: { keys: string[] }): ReactNode {
-  return <><code>{keys.slice(0, 20).join(', ')}</code>{keys.length > 20 && ` ${t('health.more', { n: keys.length - 20 })}`}</>
+const shownNames = 20
+
+export function Names({ names }: { names: string[] }): ReactNode {
+  return <>{names.slice(0, shownNames).join(', ')}{names.length > shownNames && ` ${t('health.more', { n: names.length - shownNames })}`}</>
 }
 
-export function SourceText({ name, source: { revision, keys } }: { name: string; source: RolloutSource }): ReactNode {
-  return <>{t('rollout.source', { name, revision })} {keys.length > 0 ? <Keys keys={keys} /> : t('rollout.source.all')}</>
+export function SourceText({ name, source: { cluster, revision, keys } }: { name: string; source: RolloutSource }): ReactNode {
+  const integrations = useIntegrationsOf(cluster, keys.some((key) => key.startsWith('package/'))).data?.map((one) => one.name)
+  const names = keys.map((key) => itemLabel(key, undefined, integrations))
+  return <>{t('rollout.source', { name, revision })} {keys.length > 0 ? <Names names={names} /> : t('rollout.source.all')}</>
 }

@@ -15,7 +15,7 @@ import { readable } from '../../shared/ui/readable'
 import { Failed } from '../../shared/ui/states'
 import { StatusBadge } from '../../shared/ui/Status'
 import { type Key, t } from '../../text'
-import { Keys, SourceText } from './Options'
+import { Names, SourceText } from './Options'
 import { ReviewUpgrade } from './ReviewUpgrade'
 import { progressOf, useRuns } from './runs'
 import { stateOf, summaryOf, toneOf } from './summary'
@@ -44,7 +44,7 @@ export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters:
         {editable && isUnfinished(rollout) && summary !== 'unverified' && <Button variant={offersRevert ? 'default' : 'filled'} onClick={() => (source ? go(href(['rollouts', rollout.id, 'review'])) : setDialog('review'))}>{t(started ? 'rollout.review.continue' : 'rollout.review.start')}</Button>}
       </PageHeader>
       <p>
-        {source ? <SourceText name={from?.name ?? '–'} source={source} /> : <Keys keys={rollout.binaries?.map((one) => one.name) ?? []} />}
+        {source ? <SourceText name={from?.name ?? '–'} source={source} /> : <code><Names names={rollout.binaries?.map((one) => one.name) ?? []} /></code>}
       </p>
       <p className="quiet">{t('rollout.observe.is', { n: rollout.observe_seconds })} {run && t('rollout.running.help')}</p>
       {summary === 'failed' && <div className="box bad" role="alert">{t(source ? 'rollout.failed.promotion' : 'rollout.failed.upgrade')}</div>}

@@ -18,10 +18,10 @@ import { isWork, WorkCounts } from './WorkCounts'
 export function Reason({ target: { cluster, state, result, reason = '', detail, revision, inherited, calls = [] } }: { target: RolloutTarget }): ReactNode {
   // These codes have several causes, and the row shows the cluster's message, which names the actual one.
   const detailed = !!detail && ['incomplete', 'earlier_failure'].includes(reason)
-  const subjects = ['silent', 'earlier_unverified'].includes(reason) ? calls.filter((one) => one.reason === reason).map(keyOf) : []
+  const subjects = ['silent', 'earlier_unverified'].includes(reason) ? calls.filter((one) => one.reason === reason).map(definitionLabel) : []
   return (
     <>
-      {state !== 'rolled_back' && !detailed && <div className={result === 'failed' ? 'bad' : undefined}>{optionalText(`rollout.reason.${reason}`)}{subjects.length > 0 && <> <code>{listed(subjects)}</code></>}</div>}
+      {state !== 'rolled_back' && !detailed && <div className={result === 'failed' ? 'bad' : undefined}>{optionalText(`rollout.reason.${reason}`)}{subjects.length > 0 && ` (${listed(subjects)})`}</div>}
       {inherited && state !== 'done' && <div>{t('rollout.inherited')}</div>}
       {inherited && state !== 'done' && earlierFailures(calls, revision).map((n) => <div key={n}><a href={href(['c', cluster, 'drift', String(n), 'revert'])}>{t('revertRevision.open', { n })}</a></div>)}
     </>

@@ -13,6 +13,7 @@ import { roleName, t } from '../../text'
 import { ChangedInput, FailedMessages, Outcomes, Records } from './Messages'
 import { JoinRequest, Other, Paused } from './Operations'
 import type { ItemProps } from './parts'
+import { useOrphanedRecords } from './queries'
 import { Approvals, FailedRuns, ParkedRuns } from './Runs'
 
 const bodies: Readonly<Record<string, ComponentType<ItemProps>>> = {
@@ -32,6 +33,7 @@ interface CardProps {
 export const ItemCard = memo(function ItemCard({ cluster, current, item, start }: CardProps): ReactNode {
   const Body = bodies[item.kind] ?? Other
   const title = titleOf(item)
+  const help = useOrphanedRecords(cluster, item) ? t('todo.help.removedIntegration') : helpOf(item)
   return (
     <article className="panel todo-card" data-kind={item.kind}>
       <div className="row wrap">
@@ -39,7 +41,7 @@ export const ItemCard = memo(function ItemCard({ cluster, current, item, start }
         <a className="todo-cluster" href={href(['c', cluster.id])}><ClusterTile cluster={cluster} />{cluster.name}</a>
         <Age since={item.since} due={item.due} />
       </div>
-      <p className="quiet">{isIntendedPause(cluster, item) ? t('resume.copy.item', { name: cluster.copy_of ?? '' }) : helpOf(item)}</p>
+      <p className="quiet">{isIntendedPause(cluster, item) ? t('resume.copy.item', { name: cluster.copy_of ?? '' }) : help}</p>
       {!current && <p className="warn-text">{t('todo.outdated')}</p>}
       {current && sees(cluster, 'support') && <Body cluster={cluster} item={item} start={start} acts={may(cluster, 'operator')} />}
       {current && !may(cluster, item.role) && <p className="small quiet">{sees(cluster, item.role) ? t('todo.readOnly') : t('role.needs', { role: roleName(item.role) })}</p>}

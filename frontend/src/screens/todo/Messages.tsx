@@ -14,7 +14,7 @@ import { listedMessages } from '../../shared/todo/task'
 import { causeText, Explained, Original } from '../../shared/ui/Cause'
 import { optionalText, t, time } from '../../text'
 import { Entries, type ItemProps, LinkButton } from './parts'
-import { useContent } from './queries'
+import { useContent, useOrphanedRecords } from './queries'
 
 export function Outcomes({ cluster, item, start, acts }: ItemProps): ReactNode {
   const content = useContent(cluster, item)
@@ -41,17 +41,18 @@ export function Outcomes({ cluster, item, start, acts }: ItemProps): ReactNode {
 }
 
 export function Records({ cluster, item, start, acts }: ItemProps): ReactNode {
+  const orphaned = useOrphanedRecords(cluster, item)
   const entry = ({ id, file, line, reason, cause }: TodoRecord): ReactNode => (
     <li key={id}>
       <div className="grow"><Explained cause={cause} text={withLabels(reason)} /><div className="small quiet">{[file, t('todo.line', { n: line })].filter(Boolean).join(' · ')}</div></div>
-      {acts && <Button variant="subtle" color="gray" onClick={() => start({ type: 'discard', cluster, selection: { ids: [id] } })}>{t('messages.discard')}</Button>}
-      {acts && <Button onClick={() => start({ type: 'record', cluster, integration: item.subject, id, file })}>{t('correct.open')}</Button>}
+      {acts && <Button {...(!orphaned && { variant: 'subtle', color: 'gray' })} onClick={() => start({ type: 'discard', cluster, selection: { ids: [id] } })}>{t('messages.discard')}</Button>}
+      {acts && !orphaned && <Button onClick={() => start({ type: 'record', cluster, integration: item.subject, id, file })}>{t('correct.open')}</Button>}
     </li>
   )
   return (
     <>
       <Entries total={item.count}>{item.records?.map(entry) ?? []}</Entries>
-      {item.count > 1 && <div className="row end"><LinkButton to={href(['c', cluster.id, 'integrations', item.subject])}>{t('todo.action.integration')}</LinkButton></div>}
+      {item.count > 1 && !orphaned && <div className="row end"><LinkButton to={href(['c', cluster.id, 'integrations', item.subject])}>{t('todo.action.integration')}</LinkButton></div>}
     </>
   )
 }

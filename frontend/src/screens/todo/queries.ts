@@ -4,6 +4,7 @@ import { sees } from '../../api/role'
 import { useTodo } from '../../api/todo'
 import type { Cluster, Role, TodoItem } from '../../api/types'
 import { useReadRole } from '../../shared/messages/queries'
+import { useIsRemoved } from '../../shared/promotion/integrations'
 
 /** The versions of the entries that have content. */
 function versionsOf({ kind, id, runs = [], outcomes = [] }: TodoItem): string[] {
@@ -30,3 +31,7 @@ export function useContent(cluster: Cluster, item: TodoItem): Content {
   })
   return { item: data?.items.find((one) => one.id === item.id), loading: isFetching, error: readable ? error : null, retry: () => void refetch() }
 }
+
+/** Whether the item lists records of an integration that no longer exists. Without a readable record, its subject is not an integration. */
+export const useOrphanedRecords = (cluster: Cluster, { kind, subject, service }: TodoItem): boolean =>
+  useIsRemoved(cluster.id, subject, kind === 'rejected_records' && service?.startsWith(`${subject}.`) === true)

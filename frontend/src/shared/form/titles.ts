@@ -12,7 +12,8 @@ export function pathTitle(fields: readonly Field[], path: readonly string[]): st
   for (const part of path) {
     const isIndex: boolean = parent?.item !== undefined && /^\d+$/.test(part)
     const field: Field | undefined = parent?.fields?.find((one) => one.name === part)
-    titles.push(isIndex ? String(Number(part) + 1) : field?.title ?? part)
+    const repeatsGroup = field !== undefined && field.title === titles.at(-1)
+    if (!repeatsGroup) titles.push(isIndex ? String(Number(part) + 1) : field?.title ?? part)
     parent = isIndex ? parent?.item : field
   }
   return titles.join(' › ')

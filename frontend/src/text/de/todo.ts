@@ -42,6 +42,7 @@ export const todo = {
   'todo.help.parked_run.retry': 'Beseitigen Sie die Ursache und wiederholen Sie den Schritt.',
   'todo.help.parked_run.settle': 'Prüfen Sie den Schritt im Zielsystem und halten Sie das Ergebnis fest.',
   'todo.help.rejected_records': 'Korrigieren oder verwerfen Sie jeden Datensatz.',
+  'todo.help.removedIntegration': 'Die Integration wurde entfernt. Ihre Datensätze lassen sich daher nicht mehr korrigieren oder erneut senden. Verwerfen Sie sie.',
   'todo.help.runs': 'Eine Wiederherstellung hat sie pausiert, weil seit der Sicherung Schritte erfolgt sein können.',
   'todo.home': 'Zur Startseite',
   'todo.intro': 'Entscheidungen und Korrekturen, die auf eine Person warten, die dringendsten zuerst.',

@@ -41,6 +41,7 @@ export const todo = {
   'todo.help.parked_run.retry': 'Remove the cause, then retry.',
   'todo.help.parked_run.settle': 'Check the step in the remote system, then record what happened.',
   'todo.help.rejected_records': 'Correct each record, or discard it.',
+  'todo.help.removedIntegration': 'The integration was removed, so its records can no longer be corrected or resent. Discard them.',
   'todo.help.runs': 'A restore has paused them, because steps may have happened since the backup.',
   'todo.home': 'Go to the start page',
   'todo.intro': 'Decisions and repairs that wait for a person, the most urgent first.',

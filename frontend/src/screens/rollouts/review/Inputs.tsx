@@ -7,8 +7,10 @@ import type { Definition, Kind, MergeItem } from '../../../api/types'
 import { type Field, fieldsOfKind } from '../../../shared/form/model'
 import { SecretText } from '../../../shared/form/Secret'
 import { credentialEncoding, type Encoding, fieldEncoding, isExternal, schemes } from '../../../shared/form/secrets'
+import { definitionLabel } from '../../../shared/ui/kinds'
 import { Shown } from '../../../shared/ui/states'
 import { t } from '../../../text'
+import { itemLabel } from '../labels'
 import { inputText, parseInput, withEntry } from './answers'
 import type { Planned, Plans } from './plans'
 
@@ -36,7 +38,7 @@ export function Inputs({ entry, plans, source, examples }: { entry: Planned; pla
         const example = examples.find((one) => one.kind === 'variable' && one.name === name)
         return (
           <Textarea
-            key={name} autosize maxRows={4} spellCheck={false} label={`variable/${name}`} value={answers.variables[name] ?? ''}
+            key={name} autosize maxRows={4} spellCheck={false} label={definitionLabel({ kind: 'variable', name })} aria-label={`variable/${name}`} value={answers.variables[name] ?? ''}
             description={example && t('promotion.example', { name: source, value: inputText(getAt(example.spec, ['value'])).slice(0, 200) })}
             onChange={({ currentTarget: { value } }) => plans.answer([entry.id], (now) => ({ ...now, variables: { ...now.variables, [name]: value } }))}
           />
@@ -55,10 +57,11 @@ function Fields({ entry, plans, fields }: { entry: Planned; plans: Plans; fields
         const value = id in entry.answers.values ? entry.answers.values[id] : proposed
         const set = (next: unknown) => plans.answer([entry.id], (now) => ({ ...now, values: withEntry(now.values, id, next) }))
         const { field, key } = fieldOf(kinds, id)
+        const label = itemLabel(id, kinds)
         const encoding = field?.type === 'secret' ? fieldEncoding : field && credentialEncoding(field, key, proposed === masked ? 'secret:' : proposed)
         return encoding
-          ? <Secret key={id} label={id} initial={value === masked ? undefined : value} encoding={encoding} multiline={field?.multiline === true} onChange={set} />
-          : <Textarea key={id} autosize maxRows={4} spellCheck={false} label={id} defaultValue={inputText(value)} onChange={({ currentTarget: { value: text } }) => set(text === '' ? null : parseInput(text, proposed))} />
+          ? <Secret key={id} name={id} label={label} initial={value === masked ? undefined : value} encoding={encoding} multiline={field?.multiline === true} onChange={set} />
+          : <Textarea key={id} autosize maxRows={4} spellCheck={false} label={label} aria-label={id} defaultValue={inputText(value)} onChange={({ currentTarget: { value: text } }) => set(text === '' ? null : parseInput(text, proposed))} />
       })}
     </Shown>
   )
@@ -77,7 +80,7 @@ function fieldOf(kinds: Kind[], id: string): { field: Field | undefined; key: st
   return { field, key: path.join('.') }
 }
 
-function Secret({ label, initial, encoding, multiline, onChange }: { label: string; initial: unknown; encoding: Encoding; multiline: boolean; onChange: (value: unknown) => void }): ReactNode {
+function Secret({ name, label, initial, encoding, multiline, onChange }: { name: string; label: string; initial: unknown; encoding: Encoding; multiline: boolean; onChange: (value: unknown) => void }): ReactNode {
   const id = useId()
   const [{ source, text }, setEntry] = useState(() => {
     const secret = encoding.read(initial) ?? ''
@@ -95,7 +98,7 @@ function Secret({ label, initial, encoding, multiline, onChange }: { label: stri
         aria-label={t('secret.how')} allowDeselect={false} value={source} onChange={(next) => change(next ?? 'clear', '')}
         data={[{ value: 'clear', label: t('secret.type') }, ...schemes.map((scheme) => ({ value: scheme, label: t(`secret.${scheme}`) }))]}
       />
-      <SecretText id={id} label={label} entry={{ source, text, focus: text.includes('\n') && !multiline }} multiline={multiline} error={false} onText={(next) => change(source, next)} />
+      <SecretText id={id} label={name} entry={{ source, text, focus: text.includes('\n') && !multiline }} multiline={multiline} error={false} onText={(next) => change(source, next)} />
     </div>
   )
 }

@@ -8,10 +8,10 @@ import { ShortValue } from '../../../shared/changes/ShortValue'
 import type { Field } from '../../../shared/form/model'
 import { pathTitle, useFields } from '../../../shared/form/titles'
 import { fieldAt } from '../../../shared/form/valueText'
-import { useIntegrationsOf } from '../../../shared/promotion/integrations'
 import { definitionLabel, labelOfID } from '../../../shared/ui/kinds'
 import { Ago } from '../../../shared/ui/time'
 import { type Key, t } from '../../../text'
+import { itemLabel, usePlannedIntegrations } from '../labels'
 import { isOlder } from '../promotion'
 import { type Answer, withChoice } from './answers'
 import { CodeDiff } from './CodeDiff'
@@ -35,12 +35,9 @@ const pageSize = 50
 const causes = new Set(['target_changed', 'both_changed', 'no_origin', 'site', 'cluster_setting', 'protected', 'dependency', 'not_pruned', 'shared', 'no_code', 'duplicate', 'subscription', 'older_source', 'drift'])
 const tones: Record<string, string> = { create: 'ok', delete: 'critical', rename: 'warning' }
 
-/** The plan describes only the packages that it deploys, so the target identifies one that is deleted. */
 function Title({ row: { item, entry } }: { row: Row }): ReactNode {
-  const isPackage = item.kind === 'package'
-  const existing = useIntegrationsOf(entry.id, isPackage).data
-  const isIntegration = isPackage && (existing?.some((one) => one.name === item.name) === true || entry.plan.packages?.some((one) => one.package === item.name && one.integration))
-  return isIntegration ? t('parts.integration', { name: item.name }) : definitionLabel(item)
+  const integrations = usePlannedIntegrations(entry.id, entry.plan, item.kind === 'package')
+  return item.kind === 'package' ? itemLabel(keyOf(item), undefined, integrations) : definitionLabel(item)
 }
 
 /** One card per definition or package. */

@@ -1,11 +1,12 @@
 // The plan that one or more clusters share: conflicts and risks, code, other changes, and what is retained.
 import { Button } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
-import type { MergeNotice } from '../../../api/types'
+import { useKinds } from '../../../api/queries'
+import type { Kind, MergeNotice } from '../../../api/types'
 import { listed } from '../../../shared/changes/RollBack'
 import { ServerText } from '../../../shared/ui/Cause'
-import { labelOfID } from '../../../shared/ui/kinds'
 import { type Key, t } from '../../../text'
+import { fieldTitle, itemLabel, usePlannedIntegrations } from '../labels'
 import { type Answer, type Section, withChoice } from './answers'
 import { Items, type Scope } from './Items'
 import type { Planned } from './plans'
@@ -17,7 +18,8 @@ export function PlanGroup({ members, ...rest }: Omit<Scope, 'size'> & { members:
   const within = (section: Section) => rows.filter((row) => row.section === section)
   const [conflicts, changes, retained] = [within('conflicts'), within('changes'), within('retained')]
   const [code, other] = [changes.filter((row) => row.item.kind === 'package'), changes.filter((row) => row.item.kind !== 'package')]
-  const [{ plan }] = members
+  const [{ id, plan }] = members
+  const naming = { kinds: useKinds(id).data, integrations: usePlannedIntegrations(id, plan, plan.items.some((one) => one.kind === 'package')) }
   const names = members.map((one) => one.name).join(', ')
   const empty = conflicts.length + changes.length + plan.changes.length === 0 && !plan.errors?.length && !plan.missing?.length
   const variables = plan.items.filter((one) => one.kind === 'variable' && one.cause === 'value').map((one) => one.name)
@@ -25,9 +27,9 @@ export function PlanGroup({ members, ...rest }: Omit<Scope, 'size'> & { members:
   return (
     <section className="panel" aria-label={names}>
       <div className="panel-head"><h2>{names}</h2>{members.length > 1 && <span className="badge">{t('review.samePlan', { n: members.length })}</span>}</div>
-      <Notices members={members} tone="bad" of={errorsOf} />
+      <Notices members={members} tone="bad" of={(entry) => errorsOf(entry, naming)} />
       {conflicts.length > 0 && <><ConflictsHead rows={conflicts} scope={scope} /><Items rows={conflicts} scope={scope} /></>}
-      <Notices members={members} tone="warn" of={risksOf} />
+      <Notices members={members} tone="warn" of={(entry) => risksOf(entry, naming)} />
       {empty && <p>{plan.note ?? t('promotion.nothing')}</p>}
       {code.length > 0 && <><h3>{t('review.code')}</h3><Items rows={code} scope={scope} /></>}
       {other.length > 0 && <><h3>{t('review.changes')}</h3><Items rows={other} scope={scope} /></>}
@@ -62,30 +64,37 @@ const translated = new Set(['site_copied', 'site_retained', 'secret_restored', '
 /** The server's message follows as the detail, because it has counts or names that the code lacks. */
 const titled = new Set(['backlog', 'subscription', 'name_in_use', 'duplicate_id', 'possible_duplicate', 'invalid', 'undefined_variable'])
 
-function textOf({ code, item = '', message }: MergeNotice, { plan, answers }: Planned): string {
-  if (titled.has(code)) return `${t(`review.notice.${code}` as Key, { item: labelOfID(item) })}\n${message}`
+/** What the labels in a notice depend on. */
+interface Naming {
+  kinds: Kind[] | undefined
+  integrations: string[]
+}
+
+function textOf({ code, item = '', message }: MergeNotice, { plan, answers }: Planned, { kinds, integrations }: Naming): string {
+  const label = itemLabel(item, kinds, integrations)
+  if (titled.has(code)) return `${t(`review.notice.${code}` as Key, { item: label })}\n${message}`
   if (code === 'older_release' && item) return message
   if (!translated.has(code)) return message
   const fields = plan.items.filter((one) => one.cause === 'site' && one.id.startsWith(`${item}/`) && !(one.id in answers.values)
     && (code === 'site_copied' ? one.action === 'copy' && one.source !== '•••' : one.action === 'retain' && one.source_changed))
-  return t(`review.notice.${code}` as Key, { item: labelOfID(item), fields: fields.map((one) => one.field).join(', ') })
+  return t(`review.notice.${code}` as Key, { item: label, fields: fields.map((one) => fieldTitle(kinds, one.kind, one.field ?? '')).join(', ') })
 }
 
-function errorsOf(entry: Planned): string[] {
+function errorsOf(entry: Planned, naming: Naming): string[] {
   const { errors = [], missing = [] } = entry.plan
   return [
     ...(entry.failure === undefined ? [] : [entry.failure]),
     ...(missing.length > 0 ? [t('review.missing', { n: missing.length, names: listed(missing) })] : []),
-    ...errors.filter((one) => one.code !== 'undefined_variable' || missing.length === 0).map((one) => textOf(one, entry)),
+    ...errors.filter((one) => one.code !== 'undefined_variable' || missing.length === 0).map((one) => textOf(one, entry, naming)),
   ]
 }
 
-function risksOf(entry: Planned): string[] {
+function risksOf(entry: Planned, naming: Naming): string[] {
   const { risks = [], warnings = [], packages = [], errors = [], items } = entry.plan
-  const deleted = items.filter((one) => one.op === 'delete' && one.action === 'copy').map((one) => labelOfID(one.id))
+  const deleted = items.filter((one) => one.op === 'delete' && one.action === 'copy').map((one) => itemLabel(one.id, naming.kinds, naming.integrations))
   return [
     ...(deleted.length > 0 ? [t('review.deletes', { names: listed(deleted) })] : []),
-    ...risks.map((one) => textOf(one, entry)), ...warnings,
+    ...risks.map((one) => textOf(one, entry, naming)), ...warnings,
     // With errors, the code is checked against an incomplete configuration.
     ...(errors.length > 0 ? [] : packages).flatMap((one) => one.warnings?.map(({ file, line, text }) => (file ? `${one.package}/${file}:${line}: ${text}` : text)) ?? []),
   ]

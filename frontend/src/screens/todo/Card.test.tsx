@@ -1,0 +1,34 @@
+import { MantineProvider } from '@mantine/core'
+import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
+import { act } from 'react'
+import { createRoot } from 'react-dom/client'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import type { Cluster, TodoItem } from '../../api/types'
+import { eventually } from '../../testkit'
+import { ItemCard } from './Card'
+
+;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true
+
+const cluster = { id: 'a', name: 'a', role: 'admin', signed_in_as: 'admin' } as Cluster
+const records = (subject: string) => ({
+  id: subject, kind: 'rejected_records', action: 'correct', role: 'operator', subject, service: `${subject}.run`, count: 2,
+  since: new Date().toISOString(), records: [{ id: 'r1', line: 3, reason: 'not a number' }],
+}) as TodoItem
+
+it('records of a removed integration can only be discarded', async () => {
+  vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ items: [{ name: 'stock.run', package: 'stock' }] })))
+  const box = document.createElement('div')
+  const root = createRoot(box)
+  onTestFinished(() => {
+    act(() => root.unmount())
+    vi.unstubAllGlobals()
+  })
+  const cards = ['pay', 'stock'].map((name) => <ItemCard key={name} cluster={cluster} current item={records(name)} start={vi.fn()} />)
+  await act(async () => root.render(<QueryClientProvider client={new QueryClient()}><MantineProvider env="test">{cards}</MantineProvider></QueryClientProvider>))
+  await eventually(async () => {
+    await act(() => Promise.resolve())
+    expect(box.querySelector('article')?.textContent).toContain('The integration was removed')
+  })
+  const actions = [...box.querySelectorAll('article')].map((card) => [...card.querySelectorAll('.mantine-Button-root')].map((one) => one.textContent))
+  expect(actions).toEqual([['Discard…'], ['Discard…', 'Correct…', 'Open integration']])
+})
