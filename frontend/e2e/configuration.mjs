@@ -82,7 +82,7 @@ export default async function configuration(kit) {
     await pick(file('mills.yaml', `${mill('http://127.0.0.1:9/m')}---\nkind: outgoing\nname: configuration.wind\nspec:\n  url: nope\n`), file('notes.txt', 'x'), file('posts.json', '[{"kind":"outgoing","name":"configuration.post","spec":{"url":"http://127.0.0.1:9/p"}}]'))
     await page.getByText('1 file was skipped: notes.txt: no definitions').waitFor()
     await page.getByText('Fix 1 validation error').waitFor()
-    await page.getByText('document 2 (outgoing/configuration.wind)').waitFor()
+    await page.getByText('document 2 (Connection configuration.wind)').waitFor()
     await button('mills.yaml:9').click()
     await page.locator('.cm-content').waitFor()
     await look('configuration-apply-fault')

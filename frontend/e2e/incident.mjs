@@ -150,7 +150,7 @@ async function outage(kit, partner, { mails }) {
     await scheduleMute(kit)
   })
   await step('the recovery sends one more mail, and the timeline has the whole incident', async () => {
-    await page.getByRole('link', { name: alert.id }).click()
+    await page.getByTitle(alert.id).click()
     await heading('Timeline')
     partner.down = false
     await until(async () => await page.locator('.alert-events .badge', { hasText: 'Notified' }).count() === 2, 'two notifications')

@@ -336,6 +336,7 @@ async function orderToOpenAPI({ page, step, look, at, app, post, start, part, ap
     await select('Business keys', 'id')
     await create('ship')
     const [key] = /\w{48}/.exec(await page.getByLabel('API key', { exact: true }).textContent())
+    await page.getByText('Example request').click()
     await page.getByText('--data-binary "@$FILE"').waitFor()
     received.length = 0
     const send = (number) => fetch(`${up.traffic}/ship`, { method: 'POST', headers: { 'Content-Type': 'application/json', 'X-API-Key': key }, body: order(number) })
