@@ -19,6 +19,9 @@ func (l *ledger) readUnknownRuns(ctx context.Context, store Store) error {
 	finished := []odb.RunState{odb.RunDone, odb.RunFailed, odb.RunTimedOut, odb.RunUnknown}
 	unknown, superseded := map[string]odb.Run{}, map[string]bool{}
 	for _, run := range runs {
+		if run.Attempt == 0 { // it was due between a backup and its restore, and never started here
+			continue
+		}
 		if !l.superseded[run.ID] {
 			last, err := store.ListRuns(ctx, odb.RunQuery{Job: run.Job, States: finished, Limit: 1})
 			if err != nil {

@@ -29,11 +29,12 @@ func TestUnknownRunIsReportedUntilALaterOneFinishes(t *testing.T) {
 		added odb.Run
 		want  string
 	}{
-		{odb.Run{ID: "1", Job: "export", State: odb.RunUnknown}, "1"},
+		{odb.Run{ID: "1", Job: "export", State: odb.RunUnknown, Attempt: 1}, "1"},
 		{odb.Run{ID: "2", Job: "other", State: odb.RunDone}, "1"},
 		{odb.Run{ID: "3", Job: "export", State: odb.RunSkipped}, "1"},
-		{odb.Run{ID: "4", Job: "export", State: odb.RunUnknown}, "4"},
+		{odb.Run{ID: "4", Job: "export", State: odb.RunUnknown, Attempt: 1}, "4"},
 		{odb.Run{ID: "5", Job: "export", State: odb.RunDone}, ""},
+		{odb.Run{ID: "6", Job: "export", State: odb.RunUnknown}, ""}, // recorded by a restore
 	} {
 		table.runs = slices.Insert(table.runs, 0, step.added)
 		if err := l.readUnknownRuns(t.Context(), &table); err != nil || l.unknown["export"].ID != step.want {
