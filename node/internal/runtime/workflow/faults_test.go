@@ -138,7 +138,12 @@ func TestFaultAtEveryWrite(t *testing.T) {
 		id := fmt.Sprintf("write %d, committed %t, crash %t", i/4+1, store.after, store.crash)
 		m, start, stop := startRunner(t, store, l)
 		start(id)
-		testkit.Eventually(t, id, func() bool { return store.countdown.Load() <= 0 })
+		testkit.Eventually(t, id, func() bool {
+			// On a slow machine the sleep is over before it is stored, which saves the last write.
+			r, _ := m.Show(t.Context(), "saga", id, content.Permission{})
+			return store.countdown.Load() <= 0 || r.State == "failed" && i/4+1 == writes
+		})
+		store.countdown.CompareAndSwap(1, 0) // no later write is to fail
 		if store.crash {
 			stop()
 			m, start, stop = startRunner(t, &faultyStore{DB: db}, l)
