@@ -15,10 +15,12 @@ test.each([
 })
 
 test.each([
-  ['ops/demo/install.go', 'install the demo'], ['ops/demo/install.go', "configure the demo's connections"],
-  ['runtime/deploy/deployer.go', 'register the compiled-in services'], ['ops/keysync/replacedriver.go', 'replace keys: re-encrypt all secrets'],
+  ['../node/internal/ops/demo/install.go', 'install the demo'],
+  ['../node/internal/ops/demo/install.go', "configure the demo's connections"],
+  ['../node/internal/runtime/deploy/deployer.go', 'register the compiled-in services'],
+  ['../node/internal/ops/keysync/replacedriver.go', 'replace keys: re-encrypt all secrets'],
 ])('%s: "%s" is translated unless a user wrote it', (file, reason) => {
-  expect(readFileSync(`../node/internal/${file}`, 'utf8')).toContain(`"${reason}"`)
+  expect(readFileSync(file, 'utf8')).toContain(`"${reason}"`)
   expect(revisionReason({ actor: 'node node-1', reason })).toMatch(/^[A-Z]/)
   expect(revisionReason({ actor: 'admin', reason })).toBe(reason)
 })
