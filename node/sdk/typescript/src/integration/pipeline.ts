@@ -103,16 +103,22 @@ export class Pipeline {
 
   /** Runs steps before the group, and returns the items that they do not add to `skipped`. */
   private prepareMembers(items: Item[], from: number, to: number, skipped: Item[]): Item[] {
+    const dropped = new Set<Item>();
+    for (let i = from; i < to; i++) {
+      // An invalid record passes the remaining steps too, because they may compute the key of its group.
+      const active = items.filter((item) => item.problem?.stage !== "source" && !dropped.has(item));
+      this.announce(active, i);
+      for (const item of active) if (!this.step(item, i) && item.problem === undefined) dropped.add(item);
+    }
     const members: Item[] = [];
-    for (const item of items) (item.problem?.stage === "source" || this.prepareMember(item, from, to) ? members : skipped).push(item);
+    for (const item of items) (dropped.has(item) ? skipped : members).push(item);
     return members;
   }
 
-  /** Returns false if the record is skipped. */
-  private prepareMember(item: Item, from: number, to: number): boolean {
-    // An invalid record passes the remaining steps too, because they may compute the key of its group.
-    for (let i = from; i < to; i++) if (!this.step(item, i) && item.problem === undefined) return false;
-    return true;
+  /** Shows a step the items that it receives next, if it works on batches. */
+  private announce(items: Item[], index: number): void {
+    const { announce } = this.transforms[index]!;
+    if (announce) for (const item of items) announce(item.record, this.metaOf(item));
   }
 
   private selectChanged(items: Item[]): Item[] {
@@ -139,6 +145,7 @@ export class Pipeline {
   private complete(items: Item[], from: number): Item[] {
     let active = items;
     for (let i = from; i < this.transforms.length; i++) {
+      if (this.transforms[i]!.announce) this.announce(active.filter((item) => !item.problem), i);
       active = i === this.comparison?.index ? this.selectChanged(active) : active.filter((item) => !item.problem && this.step(item, i));
     }
     this.map(active);

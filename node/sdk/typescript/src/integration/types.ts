@@ -87,7 +87,10 @@ export interface Source {
 }
 
 /** Returns a changed copy of a record, or undefined to skip it. It throws Invalid to reject it. */
-export type Transform = (record: Data, meta: Meta) => Data;
+export type Transform = ((record: Data, meta: Meta) => Data) & {
+  /** Receives each record of a batch first. The transform is then called with the same records, in the same order. */
+  announce?: (record: Data, meta: Meta) => void;
+};
 
 /** A step. `start` is called once per run, and holds its state, such as a cache. */
 export interface Step {
