@@ -10,16 +10,16 @@ import (
 func TestCausesMatchTheSDK(t *testing.T) {
 	t.Parallel()
 	for reason, tc := range map[string]struct{ file, wording, want string }{
-		`name: a value is required`:                            {"convertfield", "`${label}: a value is required`", "value_required map[field:name]"},
-		`amount: "zwölf" is not a number`:                      {"convertnumber", "`is not a number", `not_number map[field:amount value:"zwölf"]`},
-		`amount: … is not a number with a decimal comma`:       {"convertfield", "${label}: ${excerpt(word)} ${error.message}", "not_number map[field:amount value:…]"},
-		`n: "1.5" is not an integer`:                           {"convertnumber", `"is not an integer"`, `not_integer map[field:n value:"1.5"]`},
-		`day: "x" is not a date in the format dd.MM.yyyy`:      {"convertdate", "is not ${expected} in the format ${", `not_date map[field:day format:dd.MM.yyyy value:"x"]`},
-		`paid: "\" is not a number" is not true or false`:      {"converttext", `"is not true or false"`, `not_boolean map[field:paid value:"\" is not a number"]`},
-		`size: "x" is not one of S, M`:                         {"converttext", "`is not one of ${", `not_listed map[field:size value:"x" values:S, M]`},
-		`zip: "123" is longer than 2 characters`:               {"convertfield", "is longer than ${maxLength} characters", `too_long map[field:zip limit:2 value:"123"]`},
-		`n: "1.234" has more than 2 decimal places`:            {"convertnumber", "`has more than ${scale} decimal places`", `too_precise map[field:n limit:2 value:"1.234"]`},
-		`n: "-1" is less than the target's minimum of 0`:       {"convertnumber", "is less than the target's minimum of ${min}`", `out_of_range map[field:n limit:0 value:"-1"]`},
+		`name: a value is required`:                            {"field.go", `"a value is required"`, "value_required map[field:name]"},
+		`amount: "zwölf" is not a number`:                      {"numbersyntax.go", `"is not a number"`, `not_number map[field:amount value:"zwölf"]`},
+		`amount: … is not a number with a decimal comma`:       {"field.go", `{word, excerpt}, {" " + string(reason)`, "not_number map[field:amount value:…]"},
+		`n: "1.5" is not an integer`:                           {"number.go", `"is not an integer"`, `not_integer map[field:n value:"1.5"]`},
+		`day: "x" is not a date in the format dd.MM.yyyy`:      {"date.go", "is not %s in the format %s", `not_date map[field:day format:dd.MM.yyyy value:"x"]`},
+		`paid: "\" is not a number" is not true or false`:      {"text.go", `"is not true or false"`, `not_boolean map[field:paid value:"\" is not a number"]`},
+		`size: "x" is not one of S, M`:                         {"text.go", `"is not one of "`, `not_listed map[field:size value:"x" values:S, M]`},
+		`zip: "123" is longer than 2 characters`:               {"field.go", "is longer than %d characters", `too_long map[field:zip limit:2 value:"123"]`},
+		`n: "1.234" has more than 2 decimal places`:            {"number.go", "has more than %d decimal places", `too_precise map[field:n limit:2 value:"1.234"]`},
+		`n: "-1" is less than the target's minimum of 0`:       {"number.go", "is less than the target's minimum of %s", `out_of_range map[field:n limit:0 value:"-1"]`},
 		`the lookup "customer" in crm has no match for id "7"`: {"lookup", `"no match" : "several matches"} for ${`, `lookup_empty map[field:customer value:id "7"]`},
 		`has 2 fields instead of 3`:                            {"confidential", `has \d+ fields instead of \d+`, "field_count map[count:2 expected:3]"},
 		`db: UNIQUE constraint failed: orders.id`:              {"table", "error.message", "duplicate_key map[]"},
@@ -33,7 +33,7 @@ func TestCausesMatchTheSDK(t *testing.T) {
 		},
 		`the key for detecting changes is empty; fill`:              {"changed", `"the key for detecting changes is empty;`, "key_empty map[]"},
 		`the integration remembers the maximum number of keys; run`: {"changed", `"the integration remembers the maximum number of keys;`, "memory_full map[]"},
-		`note: "duplicate key" is not a UUID`:                       {"converttext", `"is not a UUID"`, ""},
+		`note: "duplicate key" is not a UUID`:                       {"text.go", `"is not a UUID"`, ""},
 	} {
 		got := ""
 		if cause := CauseOf(reason); cause != nil {
@@ -42,9 +42,13 @@ func TestCausesMatchTheSDK(t *testing.T) {
 		if got != tc.want {
 			t.Errorf("%s: got %s, want %s", reason, got, tc.want)
 		}
-		source, err := os.ReadFile("../../../sdk/typescript/src/integration/" + tc.file + ".ts")
+		path := "../../../sdk/typescript/src/integration/" + tc.file + ".ts"
+		if strings.HasSuffix(tc.file, ".go") {
+			path = "../../payload/convert/" + tc.file
+		}
+		source, err := os.ReadFile(path)
 		if err != nil || !strings.Contains(string(source), tc.wording) {
-			t.Errorf("%s.ts no longer contains %s (%v); add a pattern, and retain the old one for stored records", tc.file, tc.wording, err)
+			t.Errorf("%s no longer contains %s (%v); add a pattern, and retain the old one for stored records", path, tc.wording, err)
 		}
 	}
 }

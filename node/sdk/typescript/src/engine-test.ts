@@ -6,7 +6,7 @@ import { installClock, resetClock } from "./test/clock";
 import { listed, runOne } from "./test/runner";
 import { guard, installGuards } from "./workflow/guards";
 
-export { host, sdk, seal, unhandled } from "./engine";
+export { conversions, host, sdk, seal, unhandled } from "./engine";
 export { kit, settled };
 
 installClock();

@@ -7,7 +7,7 @@ import * as sdk from "../index";
 import { CallContext, classes, connections } from "./call";
 import { installConsole } from "./console";
 import { describeFault } from "./fault";
-import { type Answer, faultMark, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
+import { type Answer, conversions, faultMark, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
 import { LongNumber } from "./number";
 import { nextRejection, throwUnhandled } from "./rejections";
 import { harden, sealBuiltIns } from "./seal";
@@ -16,7 +16,7 @@ import { type Ask, askOf, pendingTransactions, resetTransactions, unsettledTrans
 import { readsStored, resultText, withResponses } from "./stored";
 import { signalSchemas, workflows } from "./workflow/declare";
 
-export { host, sdk };
+export { conversions, host, sdk };
 
 const services = new Map<string, Service>();
 const files = new Map<string, string>();

@@ -16,6 +16,10 @@ interface Bridge {
   __signalbox_query?: (one: boolean, connection: string, sql: string, params: object | undefined, json: string) => Answer | undefined;
   /** Calculates with two decimal numbers; "" means that the operation must be run in the usual way, which also tells what is wrong. */
   __signalbox_calculate?: (op: string, a: string, b: string, scale: number) => string;
+  /** Runs the conversion that `spec` describes on its arguments as JSON; the result is JSON (see `read`), or a fault. */
+  __signalbox_convert?: (spec: string, args: string) => string;
+  /** Returns a fast function for that conversion. It calls `general` for anything but primitive values that are valid. */
+  __signalbox_bind?: <F>(spec: string, arity: number, general: F) => F;
 }
 
 /** What the node passes to a script: a value that it has built, or else JSON (see `read`) or a fault. A number means that there was no memory for it. */
@@ -44,6 +48,13 @@ const { __signalbox_host: bridge, __signalbox_query: ask, __signalbox_calculate:
 /** See `Bridge.__signalbox_result`. */
 export const holdResult = globals.__signalbox_result;
 
+const { __signalbox_convert: convert, __signalbox_bind: bind } = globals;
+
+/** The conversions of integrations. See `Bridge`. */
+export const conversions = Object.freeze({ bind: bind!, call: (spec: string, args: string): unknown => open(convert!(spec, args)) });
+
+delete globals.__signalbox_convert;
+delete globals.__signalbox_bind;
 delete globals.__signalbox_direct;
 delete globals.__signalbox_result;
 delete globals.__signalbox_host;

@@ -65,6 +65,9 @@ type machine struct {
 	run     quickjs.Value // touched by jobs only
 	settled quickjs.Value // touched by jobs only
 
+	conversions conversions
+	natives     natives
+
 	rejections *rejections
 	codec      *directjson.Codec
 	result     []byte // of the running call, if holdResult took it; touched by jobs only

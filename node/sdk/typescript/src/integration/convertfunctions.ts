@@ -1,19 +1,17 @@
 /** The functions of computed values. Numbers and dates are text in plain notation. */
-import { type Ctx, date, ServiceError } from "@signalbox/sdk";
+import type { Ctx } from "@signalbox/sdk";
+import { cached } from "./cached";
 import { shown } from "./confidential";
-import { cached } from "./convertfield";
-import { addNumbers, compareNumbers, divideNumbers, multiplyNumbers, subtractNumbers } from "./convertmath";
+import { nodeFunction, variadic } from "./convertnative";
 import { excerpt, isEmpty, text } from "./convertpaths";
-import { dayMillis } from "./convertzone";
 import { Invalid } from "./errors";
 import type { Data } from "./types";
 
 type Plain = string | undefined;
-type Operator = (a: string, b: string) => string;
+type Arithmetic = (...values: Plain[]) => Plain;
+type Shift = (value: Plain, amount: Plain) => Plain;
 
 const isFilled = (value: Plain): value is string => value !== undefined;
-const arithmetic = (operator: Operator) => (...values: Plain[]): Plain => (values.every(isFilled) ? values.reduce(operator) : undefined);
-const aggregate = (operator: Operator) => (values: Plain[]): Plain => (values.some(isFilled) ? values.filter(isFilled).reduce(operator) : undefined);
 const untrimmed = (value: unknown): string => (typeof value === "string" ? value : (text(value) ?? ""));
 const characters = (value: unknown): string[] => Array.from(text(value) ?? "");
 
@@ -30,31 +28,22 @@ function indexOf(position: Plain, name: string): number {
   return number > 0 ? number - 1 : number;
 }
 
-function withinCalendar(value: string, compute: () => string): string {
-  try {
-    return compute();
-  } catch (error) {
-    throw ServiceError.is(error, "date.range", "date.text", "library.arguments") ? new Invalid(`${excerpt(value)}: ${shown(error.message)}`) : error;
-  }
+/** A list can have more elements than a call has arguments, so they are combined in pairs. */
+function aggregate<T extends Plain>(name: string, initial: T): (values: Plain[]) => T | string {
+  const combine = nodeFunction(name, 2);
+  return (values) => values.reduce<T | string>(combine, initial);
 }
 
-const shift = (unit: "months" | "days" | "hours" | "minutes", length?: number) => (value: Plain, amount: Plain): Plain =>
-  value && amount && withinCalendar(value, () => date.add(value, { [unit]: Number(amount) }).slice(0, length));
-
-const formatDate = (zone: string, value: Plain, pattern: unknown): Plain =>
-  value && withinCalendar(value, () => date.format(value, untrimmed(pattern), zone || "UTC"));
+const formatDate: (zone: string, value: Plain, pattern: unknown) => Plain = nodeFunction("formatDate", 3);
 
 /** An empty operand gives an empty result, except that join, first and the functions of lists ignore it. */
 export const fn = {
-  add: arithmetic(addNumbers),
-  subtract: arithmetic(subtractNumbers),
-  multiply: arithmetic(multiplyNumbers),
-  divide(a: Plain, b: Plain, places: Plain): Plain {
-    if (a && b && compareNumbers(b, "0") === 0) throw new Invalid(`cannot divide ${shown(a)} by zero`);
-    return a && b && divideNumbers(a, b, size(places, "divide: the number of places"));
-  },
-  round: (value: Plain, places: Plain): Plain => value && divideNumbers(value, "1", size(places, "round: the number of places")),
-  abs: (value: Plain): Plain => value?.replace("-", ""),
+  add: nodeFunction("add", variadic) as Arithmetic,
+  subtract: nodeFunction("subtract", variadic) as Arithmetic,
+  multiply: nodeFunction("multiply", variadic) as Arithmetic,
+  divide: nodeFunction("divide", 3) as (a: Plain, b: Plain, places: Plain) => Plain,
+  round: nodeFunction("round", 2) as (value: Plain, places: Plain) => Plain,
+  abs: nodeFunction("abs", 1) as (value: Plain) => Plain,
 
   join: (separator: unknown, ...values: unknown[]): Plain => values.map(text).filter(isFilled).join(untrimmed(separator)) || undefined,
   prefix: (prefix: unknown, value: unknown): Plain => text(value) && untrimmed(prefix) + text(value),
@@ -74,17 +63,17 @@ export const fn = {
   },
   first: (...values: unknown[]): Data => values.find((value) => !isEmpty(value)),
 
-  addMonths: shift("months", 10),
-  addDays: shift("days", 10),
-  addHours: shift("hours"),
-  addMinutes: shift("minutes"),
-  daysBetween: (from: Plain, to: Plain): Plain => from && to && String((Date.parse(to) - Date.parse(from)) / dayMillis),
+  addMonths: nodeFunction("addMonths", 2) as Shift,
+  addDays: nodeFunction("addDays", 2) as Shift,
+  addHours: nodeFunction("addHours", 2) as Shift,
+  addMinutes: nodeFunction("addMinutes", 2) as Shift,
+  daysBetween: nodeFunction("daysBetween", 2) as (from: Plain, to: Plain) => Plain,
   datePart: (zone: string, value: Plain): Plain => formatDate(zone, value, "yyyy-MM-dd"),
   formatDate,
 
-  sum: (values: Plain[]): string => values.filter(isFilled).reduce(addNumbers, "0"),
-  min: aggregate((a, b) => (compareNumbers(a, b) <= 0 ? a : b)),
-  max: aggregate((a, b) => (compareNumbers(a, b) >= 0 ? a : b)),
+  sum: aggregate("sum", "0"),
+  min: aggregate("min", undefined),
+  max: aggregate("max", undefined),
   count: (values: unknown[]): string => String(values.filter((value) => !isEmpty(value)).length),
 };
 

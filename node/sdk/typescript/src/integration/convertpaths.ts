@@ -17,7 +17,7 @@ export const excerpt = (value: string): string => shown(JSON.stringify(value.len
 // oxlint-disable-next-line unicorn/no-instanceof-builtins -- the SDK boxes numbers that a float cannot hold
 export const isLongNumber = (value: unknown): boolean => value instanceof Number;
 
-const isStructure = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null && !isLongNumber(value);
+export const isStructure = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null && !isLongNumber(value);
 
 const isBlank = (value: unknown): boolean => value === undefined || value === null || (typeof value === "string" && value.trim() === "");
 

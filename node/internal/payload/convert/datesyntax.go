@@ -1,0 +1,203 @@
+package convert
+
+import (
+	"cmp"
+	"encoding/json"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/library/dates"
+	"signalbox.internal/node/library/fault"
+	"signalbox.internal/node/library/shape"
+)
+
+// notInDay has the characters that no format of a day contains.
+const notInDay = `":`
+
+// lineClass is the dot of JavaScript's regular expressions.
+const lineClass = `[^\n\r\x{2028}\x{2029}]`
+
+var (
+	// The groups are hour, minute, second, fraction, A or P, UTC, and the hours and minutes of an offset.
+	clockSyntax = lazyPattern(`(?i)^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:[.,](\d{1,9}))?)?(?:` + spaceClass + `?([AP])M)? ?` +
+		`(?:(Z|UTC|GMT)|([-+](?:0\d|1[0-5]))(?::?([0-5]\d))?)?$`)
+	// The groups are day, and either clock or offset.
+	dayAndClockSyntax = lazyPattern(`(?i)^(` + lineClass + `+?)(?:(?:T|,? +)(\d\d?:` + lineClass + `*)|(Z|[-+]\d\d:\d\d))$`)
+	hl7Syntax         = lazyPattern(`^(\d{4})(\d\d)(\d\d)(?:(\d\d)(?:(\d\d)(\d\d(?:\.\d+)?)?)?)?([-+]\d{4})?$`)
+	unixSyntax        = lazyPattern(`^(\d{1,11})(?:\.(\d{1,9}))?$`)
+	unixMilliSyntax   = lazyPattern(`^(\d{1,11})(\d{3})$`)
+
+	clockOfPattern  = lazyPattern(` HH?:mm(:ss)?$`)
+	quotedInPattern = lazyPattern(`'[^']*'`)
+
+	// isoDays reads a day by the rules of a CSV channel.
+	isoDays = sync.OnceValue(func() *shape.Shape { return shape.Of(json.RawMessage(`{"type":["string","null"],"format":"date"}`)) })
+)
+
+// dateReader reads a word in one format. It fails only if that format is invalid.
+type dateReader func(word string) (t timestamp, ok bool, err error)
+
+// readerOf returns the reader for the option read.
+func readerOf(pattern string) dateReader {
+	switch pattern {
+	case "", "auto":
+		return infallible(readPlain)
+	case "hl7":
+		return infallible(readHL7)
+	case "unix":
+		return unixTime(unixSyntax())
+	case "unix_ms":
+		return unixTime(unixMilliSyntax())
+	}
+	day := clockOfPattern().ReplaceAllString(pattern, "")
+	if !isDayPattern(day) {
+		return byPattern(pattern)
+	}
+	format, err := shape.ParseDateFormat(day)
+	if err != nil {
+		return unsupported(fault.New(fault.Arguments, `argument "dateFormat" is invalid: %v`, err))
+	}
+	days := isoDays().In(shape.Notation{Dates: format})
+	return infallible(func(word string) (timestamp, bool) { return readDayAndClock(days, word) })
+}
+
+func infallible(read func(word string) (timestamp, bool)) dateReader {
+	return func(word string) (timestamp, bool, error) {
+		t, ok := read(word)
+		return t, ok, nil
+	}
+}
+
+// unsupported fails for each word that could start with a day.
+func unsupported(err error) dateReader {
+	return func(word string) (timestamp, bool, error) {
+		if day, _ := splitTimestamp(word); strings.ContainsAny(day, notInDay) {
+			return timestamp{}, false, nil
+		}
+		return timestamp{}, false, err
+	}
+}
+
+// isDayPattern reports whether a pattern has a day, a month and a year, and otherwise only punctuation.
+func isDayPattern(pattern string) bool {
+	lower := strings.ToLower(pattern)
+	return strings.Trim(lower, "dmy .,/-") == "" && strings.Contains(lower, "d") && strings.Contains(lower, "m") && strings.Contains(lower, "y")
+}
+
+func hasOffset(pattern string) bool {
+	letters := quotedInPattern().ReplaceAllString(pattern, "")
+	return strings.HasPrefix(letters, "rfc") || strings.ContainsAny(letters, "XxV")
+}
+
+// readPlain reads ISO 8601.
+func readPlain(word string) (timestamp, bool) { return readDayAndClock(isoDays(), word) }
+
+// readDayAndClock reads a day, and an optional time in any common notation.
+func readDayAndClock(days *shape.Shape, word string) (timestamp, bool) {
+	dayText, clock := splitTimestamp(word)
+	day, ok := readDay(days, dayText)
+	if !ok {
+		return timestamp{}, false
+	}
+	return withClock(day, clock)
+}
+
+func splitTimestamp(word string) (day, clock string) {
+	const dayLength, maxLength = 10, 79
+	if len(word) > 13 && word[13] == ':' && word[11] != ' ' && (word[10] == 'T' || word[10] == ' ' && word[9] >= '0') {
+		return word[:dayLength], word[dayLength+1:]
+	}
+	if isLonger(word, dayLength) && !isLonger(word, maxLength) {
+		if parts := dayAndClockSyntax().FindStringSubmatch(word); parts != nil {
+			return parts[1], cmp.Or(parts[2], midnight+parts[3])
+		}
+	}
+	return word, midnight
+}
+
+func readDay(days *shape.Shape, word string) (string, bool) {
+	if strings.ContainsAny(word, notInDay) {
+		return "", false
+	}
+	valid := true
+	day, _ := days.Convert(word, func(shape.Mismatch) { valid = false }).(string)
+	return day, valid && day >= "0001"
+}
+
+func withClock(day, word string) (timestamp, bool) {
+	if word == midnight {
+		return timestamp{day: day, clock: midnight}, true
+	}
+	parts := clockSyntax().FindStringSubmatch(word)
+	if parts == nil {
+		return timestamp{}, false
+	}
+	hour := parts[1]
+	if half := parts[5]; half != "" {
+		n := integerOf(hour)
+		if n < 1 || n > 12 {
+			return timestamp{}, false
+		}
+		n %= 12
+		if strings.EqualFold(half, "P") {
+			n += 12
+		}
+		hour = strconv.Itoa(n)
+	}
+	t := timestamp{day: day, clock: zeros(2-len(hour)) + hour + ":" + parts[2] + ":" + cmp.Or(parts[3], "00"), fraction: strings.TrimRight(parts[4], "0")}
+	if parts[6] != "" {
+		t.offset = "Z"
+	} else if parts[7] != "" {
+		t.offset = parts[7] + ":" + cmp.Or(parts[8], "00")
+	}
+	return t, true
+}
+
+func readHL7(word string) (timestamp, bool) {
+	parts := hl7Syntax().FindStringSubmatch(word)
+	if parts == nil {
+		return timestamp{}, false
+	}
+	clock := cmp.Or(parts[4], "00") + ":" + cmp.Or(parts[5], "00") + ":" + cmp.Or(parts[6], "00")
+	return readPlain(strings.Join(parts[1:4], "-") + "T" + clock + parts[7])
+}
+
+// unixTime reads seconds and their fraction, which are the groups of syntax.
+func unixTime(syntax *regexp.Regexp) dateReader {
+	return func(word string) (timestamp, bool, error) {
+		parts := syntax.FindStringSubmatch(word)
+		if parts == nil {
+			return timestamp{}, false, nil
+		}
+		t, err := timestampAt(int64(nearestFloat(parts[1])), strings.TrimRight(parts[2], "0"), "Z")
+		return t, err == nil, err
+	}
+}
+
+func byPattern(pattern string) dateReader {
+	isLocal := !hasOffset(pattern)
+	return func(word string) (timestamp, bool, error) {
+		parsed, err := dates.Parse(word, pattern, time.UTC)
+		if isMalformed(err) {
+			return timestamp{}, false, nil
+		}
+		if err != nil {
+			return timestamp{}, false, err
+		}
+		plain := dates.RFC3339(parsed)
+		if isLocal {
+			plain = strings.TrimSuffix(plain, "Z")
+		}
+		t, ok := readPlain(plain)
+		return t, ok, nil
+	}
+}
+
+// isMalformed reports whether the value caused an error of the package dates.
+func isMalformed(err error) bool {
+	code := fault.Code(err)
+	return code == "date.text" || code == "date.range"
+}
