@@ -143,7 +143,7 @@ check: lint ## Run the pre-commit checks: make lint, the desktop app for Windows
 	@$(MAKE) test
 
 bench: test-binary test-servers ## Run the bench tier and print a table of results and targets; skips unchanged suites that passed (ONLY=regexp, FRESH=1)
-	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server e2fsprogs
+	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-pymysql python3-requests postgresql mariadb-server e2fsprogs
 	@$(WITH_DESKTOP) $(TIER) bench '$(value ONLY)'
 
 # The suite "Go benchmarks" of the bench tier. benchstat needs COUNT=6 for confidence intervals.

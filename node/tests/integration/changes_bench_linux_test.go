@@ -12,9 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/odb/sqliteuri"
 )
@@ -38,9 +36,8 @@ func millionKeys(version int) string {
 // processSite starts a node in a process of its own, whose memory can be measured.
 func processSite(t *testing.T) *site {
 	t.Helper()
-	dir := t.TempDir()
-	p := nodetest.Up(t, kittest.Binary(t), dir)
-	return siteOf(t, &nodetest.Node{T: t, API: p.API, Info: node.Info{Dir: dir, Control: p.Control, CA: p.CA, Token: p.Token}})
+	_, s := siteOn(t, kittest.Binary(t), t.TempDir())
+	return s
 }
 
 // dropLarge delivers a file, and waits until it has left the inbox, which can outlast the timeout of [site.await].
@@ -66,15 +63,21 @@ func (s *site) timeFile(content string, written int64) float64 {
 	return s.last.Updated.Sub(s.last.Started).Seconds()
 }
 
-// peakMegabytes returns the node's highest RSS since the previous call.
-func (s *site) peakMegabytes() (peak float64) {
+func (s *site) nodePID() int {
 	s.t.Helper()
 	var info struct{ PID int }
 	s.must(json.Unmarshal([]byte(s.read(s.Dir, datadir.Info)), &info))
-	_, rest, _ := strings.Cut(s.read(fmt.Sprintf("/proc/%d/status", info.PID)), "VmHWM:")
+	return info.PID
+}
+
+// peakMegabytes returns the node's highest RSS since the previous call.
+func (s *site) peakMegabytes() (peak float64) {
+	s.t.Helper()
+	pid := s.nodePID()
+	_, rest, _ := strings.Cut(s.read(fmt.Sprintf("/proc/%d/status", pid)), "VmHWM:")
 	_, err := fmt.Sscan(rest, &peak)
 	s.must(err)
-	s.must(os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", info.PID), []byte("5"), 0o600))
+	s.must(os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte("5"), 0o600))
 	return peak * 1024 / 1e6
 }
 

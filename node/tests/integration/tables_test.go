@@ -22,10 +22,11 @@ import (
 type database struct {
 	client *sql.DB
 	driver string
+	server *testservers.Server // nil for SQLite
 }
 
 // useDatabase defines the connection "db". It has one session, which sources, lookups and targets must share.
-func (s *site) useDatabase(driver string) database {
+func (s *site) useDatabase(driver string, serverArgs ...string) database {
 	s.t.Helper()
 	path := filepath.Join(s.Dir, "data", "db.sqlite")
 	name, dsn := "sqlite3", sqliteuri.Of(path, url.Values{"_pragma": {"busy_timeout(60000)", "journal_mode(wal)"}})
@@ -37,6 +38,9 @@ func (s *site) useDatabase(driver string) database {
 		server, name = testservers.MariaDB(s.t), "mysql"
 	default:
 		s.must(os.MkdirAll(filepath.Dir(path), 0o700))
+	}
+	if len(serverArgs) > 0 {
+		server.Restart(serverArgs...)
 	}
 	if server != nil {
 		dsn = server.DSN()
@@ -51,7 +55,7 @@ func (s *site) useDatabase(driver string) database {
 		s.connect("db", "type: sql, driver: %s, host: 127.0.0.1, port: %d, username: %s, password: %q, database: %s, max_open: 1, max_idle: 1",
 			driver, server.Port, server.User, server.Password, server.Database)
 	}
-	return database{client, driver}
+	return database{client, driver, server}
 }
 
 func (s *site) exec(db database, statements ...string) {
