@@ -41,7 +41,9 @@ type dialect struct {
 	// readersBlock means that an unfinished query blocks all writers.
 	readersBlock bool
 	// many runs a statement for all rows, whose values are not bound; nil means one execution per row.
-	many func(ctx context.Context, on execer, text string, rows paramRows) (affected int64, err error)
+	many func(ctx context.Context, on execer, b bound, rows paramRows) (affected int64, err error)
+	// inspect reads the catalog, and returns nil for a table that must be written row by row. It may be nil.
+	inspect func(ctx context.Context, s *link, on execer, table *targetTable) (combiner, error)
 	// align adjusts the values of all rows before they are bound. It may be nil.
 	align func(rows paramRows)
 

@@ -29,6 +29,7 @@ type link struct {
 	shapes *kept[*shape] // of the last statements
 
 	sessions sessions
+	tables   tableStates
 
 	calls, seen atomic.Int64 // calls until now, and at the last ping
 

@@ -21,6 +21,7 @@ type manyArgs struct {
 	SQL         string          `json:"sql" required:"true"`
 	Rows        json.RawMessage `json:"rows" required:"true"`
 	Transaction string          `json:"transaction"`
+	Table       *targetTable    `json:"table"`
 }
 
 // Session implements [connector.Continued].
@@ -34,6 +35,9 @@ func (a *manyArgs) ReadQuick(raw json.RawMessage) bool {
 		switch into := texts[name]; {
 		case name == "rows":
 			a.Rows = value
+		case name == "table" && good:
+			a.Table = &targetTable{}
+			good = service.DecodeArgs(opExecMany, value, a.Table) == nil
 		case into != nil && good:
 			*into, good = ordered.Text(value)
 		default:
@@ -99,10 +103,10 @@ func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (js
 	var affected int64
 	b := bound{source: a.SQL, text: sh.text, keyword: sh.keyword, traits: sh.traits, atomic: true}
 	err = l.execute(ctx, st, b, func(ctx context.Context, on execer, b bound) (err error) {
-		if l.dialect.many != nil {
-			affected, err = l.dialect.many(ctx, on, b.text, rows)
+		if a.Table != nil && l.dialect.inspect != nil && rows.width > 0 {
+			affected, err = l.writeTable(ctx, on, c, &tableWrite{b, a.Table, columnsOf(sh), rows})
 		} else {
-			affected, err = l.runEach(ctx, on, b, columnsOf(sh).order, rows)
+			affected, err = l.runRows(ctx, on, b, columnsOf(sh), rows)
 		}
 		return err
 	})
@@ -130,6 +134,13 @@ func columnsOf(sh *shape) paramColumns {
 		c.order = append(c.order, c.index[name])
 	}
 	return c
+}
+
+// arrange copies the values of a row to their placeholders.
+func (c paramColumns) arrange(values, row []any) {
+	for i, column := range c.order {
+		values[i] = row[column]
+	}
 }
 
 // bindRows reads a valid JSON array of parameter objects. Unless the dialect has its own way to run
@@ -192,15 +203,15 @@ func readParamRow(r *jsonReader, columns paramColumns, row []any, given []bool) 
 	return nil
 }
 
-// runEach executes b once per row. The connection caches the prepared statement.
-func (s *link) runEach(ctx context.Context, on execer, b bound, order []int, rows paramRows) (affected int64, err error) {
-	b.values = make([]any, len(order))
+// runRows executes b once per row. The connection caches the prepared statement.
+func (s *link) runRows(ctx context.Context, on execer, b bound, params paramColumns, rows paramRows) (affected int64, err error) {
+	if s.dialect.many != nil {
+		return s.dialect.many(ctx, on, b, rows)
+	}
+	b.values = make([]any, len(params.order))
 	for i := range rows.count {
-		row := rows.row(i)
-		for j, column := range order {
-			b.values[j] = row[column]
-		}
-		if err := ctx.Err(); err != nil { // SQLite checks it only during long statements
+		params.arrange(b.values, rows.row(i))
+		if err := ctx.Err(); err != nil {
 			return 0, err
 		}
 		r, err := s.run(ctx, on, b)

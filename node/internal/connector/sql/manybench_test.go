@@ -32,7 +32,7 @@ func priceRows(b *testing.B) (values [][]any, args string) {
 }
 
 // BenchmarkExecMany inserts 1,000 rows of five columns per operation. "pgx" is a bare batch insert
-// into the same PostgreSQL table.
+// into the same PostgreSQL table, and "combined" is the write of a table target.
 func BenchmarkExecMany(b *testing.B) {
 	values, args := priceRows(b)
 	init := `,"init":["` + pricesTable + `"]`
@@ -40,7 +40,9 @@ func BenchmarkExecMany(b *testing.B) {
 		box := newBox(b)
 		box.Vault["PW"] = s.Password
 		box.Put(connectortest.Specs{"db": serverSpec(driver, s, init)})
-		box.Bench(b, "sql.execMany", args)
+		b.Run("single", func(b *testing.B) { box.Bench(b, "sql.execMany", args) })
+		const table = `{"table":{"name":"prices","columns":["id","sku","name","price","day"]},`
+		b.Run("combined", func(b *testing.B) { box.Bench(b, "sql.execMany", table+args[1:]) })
 	}
 	b.Run("sqlite", func(b *testing.B) { sqliteBox(b, init).Bench(b, "sql.execMany", args) })
 	b.Run("mariadb", func(b *testing.B) { on(b, "mysql", testservers.MariaDB(b)) })

@@ -116,7 +116,7 @@ func mysqlDialect(mode string, zone *time.Location) dialect {
 
 		maxParams: 65535, emptyIn: "IN " + emptySubquery, emptyOut: "NOT IN " + emptySubquery,
 		begin: "START TRANSACTION", manualCommit: "SET autocommit = 0", autoCommit: "SET autocommit = 1",
-		survives: mysqlSurvives, streams: true, align: alignMySQL,
+		survives: mysqlSurvives, streams: true, align: alignMySQL, inspect: inspectMySQL,
 	}
 }
 

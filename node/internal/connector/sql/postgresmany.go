@@ -3,8 +3,10 @@ package sql
 import (
 	"context"
 	"database/sql"
+	"encoding/hex"
 	"errors"
 	"strconv"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -13,7 +15,12 @@ import (
 
 // postgresMany sends all rows in one pipeline. on is the connection of a transaction, so the
 // unnamed prepared statement also works behind PgBouncer.
-func postgresMany(ctx context.Context, on execer, text string, rows paramRows) (affected int64, err error) {
+func postgresMany(ctx context.Context, on execer, b bound, rows paramRows) (int64, error) {
+	return onPostgres(on, func(conn *pgx.Conn) (int64, error) { return pipeline(ctx, conn, b.text, rows) })
+}
+
+// onPostgres runs write on the driver's connection of a transaction.
+func onPostgres(on execer, write func(*pgx.Conn) (int64, error)) (affected int64, err error) {
 	conn, ok := on.(*sql.Conn)
 	if !ok {
 		return 0, errUnknownConn
@@ -23,7 +30,7 @@ func postgresMany(ctx context.Context, on execer, text string, rows paramRows) (
 		if !ok {
 			return errUnknownConn
 		}
-		affected, err = pipeline(ctx, session.Conn.Conn(), text, rows)
+		affected, err = write(session.Conn.Conn())
 		return err
 	})
 	return affected, err
@@ -31,16 +38,24 @@ func postgresMany(ctx context.Context, on execer, text string, rows paramRows) (
 
 var errUnknownConn = errors.New("the driver returned an unexpected connection type")
 
-func pipeline(ctx context.Context, conn *pgx.Conn, text string, rows paramRows) (affected int64, err error) {
+// prepareRow prepares the unnamed statement, and returns the encoder for its parameters.
+func prepareRow(ctx context.Context, conn *pgx.Conn, text string, width int) (*postgresParams, error) {
 	statement, err := conn.PgConn().Prepare(ctx, "", text, nil)
+	if err != nil {
+		return nil, err
+	}
+	if len(statement.ParamOIDs) != width {
+		return nil, errors.New("PostgreSQL does not accept parameters in this statement")
+	}
+	return &postgresParams{types: conn.TypeMap(), oids: statement.ParamOIDs, text: make([]byte, 0, 1024)}, nil
+}
+
+func pipeline(ctx context.Context, conn *pgx.Conn, text string, rows paramRows) (affected int64, err error) {
+	params, err := prepareRow(ctx, conn, text, rows.width)
 	if err != nil {
 		return 0, err
 	}
-	if len(statement.ParamOIDs) != rows.width {
-		return 0, errors.New("PostgreSQL does not accept parameters in this statement")
-	}
 	var batch pgconn.Batch
-	params := postgresParams{types: conn.TypeMap(), oids: statement.ParamOIDs, text: make([]byte, 0, 1024)}
 	for i := range rows.count {
 		if err := params.encode(rows.row(i)); err != nil {
 			return 0, &rowError{i, err}
@@ -65,8 +80,9 @@ func pipeline(ctx context.Context, conn *pgx.Conn, text string, rows paramRows) 
 // postgresParams encodes the parameters of one row as [bindPostgres] and the driver would, but
 // without allocations for the values that are sent as text.
 type postgresParams struct {
-	types *pgtype.Map
-	oids  []uint32
+	types      *pgtype.Map
+	oids       []uint32
+	preferText bool // for the elements of array literals
 
 	values  [][]byte
 	formats []int16
@@ -98,7 +114,7 @@ func (p *postgresParams) encode(row []any) error {
 		default:
 			typed = v
 		}
-		if typed != nil {
+		if typed != nil && (!p.preferText || !p.appendText(typed, p.oids[i])) {
 			if err := p.builder.Build(p.types, &pgconn.StatementDescription{ParamOIDs: p.oids[i : i+1]}, []any{typed}); err != nil {
 				return err
 			}
@@ -107,4 +123,27 @@ func (p *postgresParams) encode(row []any) error {
 		p.values, p.formats = append(p.values, p.text[from:]), append(p.formats, format)
 	}
 	return nil
+}
+
+// appendText appends the text that means the same as the driver's binary form of a time or of bytes.
+// It returns false for other values.
+func (p *postgresParams) appendText(value any, oid uint32) bool {
+	const clock = "15:04:05.999999"
+	t, isTime := value.(timeText)
+	data, isBytes := value.([]byte)
+	switch {
+	case isBytes && oid == pgtype.ByteaOID:
+		p.text = hex.AppendEncode(append(p.text, `\x`...), data)
+	case !isTime || t.at.Year() <= 1: // earlier years have another notation
+		return false
+	case oid == pgtype.TimestampOID || oid == pgtype.TimestamptzOID:
+		p.text = t.at.UTC().AppendFormat(p.text, time.DateOnly+" "+clock+"Z07")
+	case oid == pgtype.DateOID:
+		p.text = t.at.AppendFormat(p.text, time.DateOnly)
+	case oid == pgtype.TimeOID:
+		p.text = t.at.AppendFormat(p.text, clock)
+	default:
+		return false
+	}
+	return true
 }

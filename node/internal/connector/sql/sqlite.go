@@ -114,16 +114,19 @@ func sqliteDialect() dialect {
 		mark:   func(n int) string { return "?" + strconv.Itoa(n) },
 		once:   true,
 		banned: []string{"BEGIN", "COMMIT", "END", "ROLLBACK", "SAVEPOINT", "RELEASE", "PRAGMA"},
-		counts: func(keyword string) bool {
-			return slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "REPLACE", "WITH"}, keyword)
-		},
-		bind:  bindSQLite,
-		value: sqliteValue,
-		fault: sqliteFault,
+		counts: sqliteCounts,
+		many:   sqliteMany,
+		bind:   bindSQLite,
+		value:  sqliteValue,
+		fault:  sqliteFault,
 
 		maxParams: 32766, emptyIn: "IN ()", emptyOut: "NOT IN ()",
 		begin: "BEGIN IMMEDIATE", // a deferred transaction fails without waiting when a write follows a read
 	}
+}
+
+func sqliteCounts(keyword string) bool {
+	return slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "REPLACE", "WITH"}, keyword)
 }
 
 // bindSQLite gives a decimal as SQLite's own floating-point number when that
@@ -132,7 +135,8 @@ func bindSQLite(v any) (any, error) {
 	switch v := v.(type) {
 	case decimal:
 		f, err := strconv.ParseFloat(string(v), 64)
-		if err == nil && digits(strconv.FormatFloat(f, 'e', -1, 64)) == digits(string(v)) {
+		short := len(v) <= 15 && !strings.ContainsAny(string(v), "eE") // a float retains 15 digits
+		if err == nil && (short || digits(strconv.FormatFloat(f, 'e', -1, 64)) == digits(string(v))) {
 			return f, nil
 		}
 		return string(v), nil

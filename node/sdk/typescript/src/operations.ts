@@ -51,6 +51,7 @@ export interface Arguments {
     sql: string;
     rows: unknown;
     transaction?: string | undefined;
+    table?: { schema?: string | undefined; name: string; columns: readonly string[]; key?: readonly string[] | undefined } | undefined;
   };
   "sql.fetch": {
     connection: string;

@@ -46,7 +46,15 @@ function quietly(cleanup: () => unknown): void {
   }
 }
 
-const execMany = (run: Run, target: Target, sql: string, rows: readonly unknown[]): { affected: number } =>
+/** With `table`, the node may combine the rows of an integration's table target into few statements. */
+export type ExecManyOptions = Pick<Arguments["sql.execMany"], "table">;
+
+/** The `tx` of a transaction, with the argument that only integrations use. */
+export interface TableExecutor {
+  execMany(sql: string, rows: readonly unknown[], options?: ExecManyOptions): { readonly affected: number };
+}
+
+const execMany = (run: Run, target: Target & ExecManyOptions, sql: string, rows: readonly unknown[]): { affected: number } =>
   run("sql.execMany", { ...target, sql, rows }, () => { checkRows(target.connection, rows); }) as { affected: number };
 
 function* batches<R>(run: Run, target: Target, sql: string, params: SqlParams | undefined, options: Pick<Arguments["sql.open"], "size" | "local_times">): IterableIterator<R[]> {
@@ -90,8 +98,8 @@ class Transaction implements SqlExecutor {
     return change(this.#run("sql.exec", { ...this.#target, sql, params }) as RawChange);
   }
 
-  execMany(sql: string, rows: readonly unknown[]): { affected: number } {
-    return execMany(this.#run, this.#target, sql, rows);
+  execMany(sql: string, rows: readonly unknown[], options?: ExecManyOptions): { affected: number } {
+    return execMany(this.#run, options?.table ? { ...this.#target, table: options.table } : this.#target, sql, rows);
   }
 
   batches<R = Row>(sql: string, params?: SqlParams, size?: number, options?: { localTimes?: boolean }): IterableIterator<R[]> {

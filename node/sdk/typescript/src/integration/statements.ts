@@ -1,4 +1,6 @@
 // The SQL of table targets. Names are always quoted, and values are always parameters.
+import type { ExecManyOptions } from "../sql";
+import { onlyConverts } from "./sqltext";
 import type { Data } from "./types";
 
 /** A table of an outgoing SQL connection. */
@@ -55,6 +57,7 @@ const keysAtOnce = 100;
 export class Statements {
   /** Whether the parameters have the names of the columns. */
   readonly plainNames: boolean;
+  readonly #tableName: TableName;
   readonly #driver: string;
   readonly #table: string;
   readonly #columns: readonly TableColumn[];
@@ -63,6 +66,7 @@ export class Statements {
 
   constructor(table: TableName, columns: readonly TableColumn[], key: readonly string[]) {
     this.plainNames = columns.every(({ name }) => /^[A-Za-z]\w*$/.test(name));
+    this.#tableName = table;
     this.#driver = table.driver;
     this.#table = quoteTable(table);
     this.#columns = columns;
@@ -79,6 +83,14 @@ export class Statements {
       for (let i = 0; i < names.length; i++) bound[parameters[i]!] = row[names[i]!] ?? null;
       return bound;
     });
+  }
+
+  /** Returns the options that let the node combine the rows of `insert`, `upsert` or `delete` into few statements. */
+  combining(statement: "insert" | "upsert" | "delete"): ExecManyOptions {
+    if (!this.#columns.every(({ cast }) => cast === undefined || onlyConverts(cast))) return {};
+    const { schema = "", table } = this.#tableName;
+    const key = statement === "upsert" ? this.#key : [];
+    return { table: { schema, name: table, columns: this.#columns.map(({ name }) => name), key: key.map(({ name }) => name) } };
   }
 
   create(unique: boolean): string {

@@ -1,4 +1,5 @@
 import { hash, ServiceError, type SqlExecutor } from "@signalbox/sdk";
+import type { TableExecutor } from "../sql";
 import { Invalid } from "./errors";
 import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable } from "./node";
@@ -16,7 +17,7 @@ export interface TableOptions extends TableName {
   columns: readonly TableColumn[];
 }
 
-type Write = (tx: SqlExecutor, results: Data[]) => void;
+type Write = (tx: SqlExecutor & TableExecutor, results: Data[]) => void;
 
 /** SQLSTATEs of invalid data, constraints, a view's check option, an oversized index entry and a trigger's exception. */
 const dataStates = /^(22|23|44|54000|45000|P0001)/;
@@ -57,11 +58,12 @@ function columnWriter(options: TableOptions, columns: readonly TableColumn[]): W
   if (options.mode === "update") return (tx, rows) => { update(tx, options, statements, rows); };
   const upsert = options.mode === "upsert" || options.mode === "mirror";
   const sql = upsert ? statements.upsert() : statements.insert();
+  const combining = statements.combining(upsert ? "upsert" : "insert");
   return (tx, rows) => {
     const bound = complete && statements.plainNames ? rows : statements.bind(rows);
     // An upsert that omits a NOT NULL column fails even if the row exists.
     if (upsert && !complete && tx.execMany(statements.update(), bound).affected === rows.length) return;
-    tx.execMany(sql, bound);
+    tx.execMany(sql, bound, combining);
   };
 }
 
@@ -109,7 +111,7 @@ function replacingWriter(options: TableOptions): Write {
   const insert = rowWriter(options);
   return (tx, results) => {
     const latest = [...new Map<string, Data>(results.map((result) => [keyText(result.key, key), result])).values()];
-    tx.execMany(byKey.delete(), byKey.bind(latest.map((result) => result.key)));
+    tx.execMany(byKey.delete(), byKey.bind(latest.map((result) => result.key)), byKey.combining("delete"));
     const rows = latest.flatMap((result) => result.rows);
     if (rows.length > 0) insert(tx, rows);
   };

@@ -1,0 +1,138 @@
+package sql
+
+import (
+	"context"
+	"math/bits"
+	"slices"
+	"strings"
+)
+
+const (
+	// maxCombinedParams bounds the server's memory for the prepared statements that a connection caches.
+	maxCombinedParams = 2048
+	// paramOverhead is the most that a packet needs for a parameter in addition to its text.
+	paramOverhead = 32
+)
+
+// mysqlInspection returns a row for an InnoDB table without triggers or a foreign key to itself. Other
+// engines cannot undo a failed statement. Without a strict mode, a statement with several rows would
+// store a default for a NULL that a single row may not have.
+const mysqlInspection = `SELECT @@max_allowed_packet, COALESCE((
+	SELECT column_name FROM information_schema.columns WHERE table_schema = {schema} AND table_name = ? AND extra LIKE '%auto_increment%'
+), '') FROM information_schema.tables
+WHERE table_schema = {schema} AND table_name = ? AND table_type = 'BASE TABLE' AND engine = 'InnoDB' AND @@sql_mode LIKE '%STRICT%'
+	AND NOT EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_object_schema = {schema} AND event_object_table = ?)
+	AND NOT EXISTS (
+		SELECT 1 FROM information_schema.referential_constraints
+		WHERE constraint_schema = {schema} AND table_name = ? AND referenced_table_name = table_name
+	)`
+
+// mysqlCombiner repeats the row's part of a statement. The server processes the rows in order.
+type mysqlCombiner struct {
+	link          *link
+	maxPacket     int
+	autoIncrement string // the column, if there is one
+}
+
+// inspectMySQL implements [dialect.inspect].
+func inspectMySQL(ctx context.Context, s *link, on execer, table *targetTable) (combiner, error) {
+	schema, names := "?", []any{table.Schema, table.Name}
+	if table.Schema == "" {
+		schema, names = "database()", names[1:]
+	}
+	query := strings.ReplaceAll(mysqlInspection, "{schema}", schema)
+	args := slices.Repeat(names, strings.Count(mysqlInspection, "{schema}"))
+	c := &mysqlCombiner{link: s}
+	if found, err := scanFirst(ctx, on, query, args, &c.maxPacket, &c.autoIncrement); err != nil || !found {
+		return nil, err
+	}
+	return c, nil
+}
+
+// accepts implements [combiner]. A statement reserves its generated IDs in advance, so other ones than
+// those of single rows could collide with the IDs that the input has.
+func (c *mysqlCombiner) accepts(w *tableWrite) bool {
+	column := slices.IndexFunc(w.table.Columns, func(name string) bool { return strings.EqualFold(name, c.autoIncrement) })
+	for i := 0; column >= 0 && i < w.rows.count; i++ {
+		if mayGenerateID(w.rows.row(i)[column]) {
+			return false
+		}
+	}
+	return true
+}
+
+func mayGenerateID(value any) bool {
+	switch v := value.(type) {
+	case int64:
+		return v == 0
+	case string:
+		return v == "" || v[0] < '1' || v[0] > '9'
+	}
+	return true
+}
+
+func (c *mysqlCombiner) write(ctx context.Context, on execer, w *tableWrite, parts writeParts) (affected int64, err error) {
+	values, err := c.valuesOf(ctx, on, w)
+	if err != nil {
+		return 0, err
+	}
+	head, separator := parts.head+"VALUES ", ", "
+	if w.keyword == "DELETE" {
+		head, separator = parts.head+"WHERE ", " OR "
+	}
+	row := "(" + parts.rowText(c.link.dialect.mark, false) + ")"
+	width := len(w.params.order)
+	for len(values) > 0 {
+		count := rowsPerStatement(values, width, c.maxPacket-len(w.text)-paramOverhead, len(separator+row))
+		text := head + row + strings.Repeat(separator+row, count-1) + parts.tail
+		result, err := on.ExecContext(ctx, text, values[:count*width]...)
+		if err != nil {
+			return 0, err
+		}
+		n, err := result.RowsAffected()
+		if err != nil {
+			return 0, err
+		}
+		affected += n
+		values = values[count*width:]
+	}
+	return affected, nil
+}
+
+// valuesOf returns a value for each placeholder of each row, with times in the form of their columns.
+func (c *mysqlCombiner) valuesOf(ctx context.Context, on execer, w *tableWrite) ([]any, error) {
+	values := make([]any, 0, w.rows.count*len(w.params.order))
+	b := w.bound
+	b.values = make([]any, len(w.params.order))
+	for i := range w.rows.count {
+		w.params.arrange(b.values, w.rows.row(i))
+		fitted, err := c.link.dialect.fit.fit(ctx, on, b)
+		if err != nil {
+			return nil, err
+		}
+		values = append(values, fitted...)
+	}
+	return values, nil
+}
+
+// rowsPerStatement returns how many of the first rows fit into a packet, each with textSize bytes of
+// SQL. It is at least 1, and a power of two, so that few statements are prepared.
+func rowsPerStatement(values []any, width, packetSize, textSize int) int {
+	count, size := 0, 0
+	for row := range slices.Chunk(values[:min(len(values), maxCombinedParams/width*width)], width) {
+		size += textSize + width*paramOverhead
+		for _, value := range row {
+			switch v := value.(type) {
+			case string:
+				size += len(v)
+			case []byte:
+				size += len(v)
+			}
+		}
+		if size > packetSize {
+			break
+		}
+		count++
+	}
+	return 1 << (bits.Len(uint(max(count, 1))) - 1)
+}
