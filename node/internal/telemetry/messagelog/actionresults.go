@@ -48,20 +48,60 @@ func (s *store) actionResultsOf(ids ...int64) (map[int64]actionResults, error) {
 	if len(ids) == 0 {
 		return out, nil
 	}
-	s.mu.RLock()
-	var paths []string
-	for _, f := range s.segments { // the oldest first, so that a later result replaces an earlier one
-		if f.tier == tierImportant {
-			paths = append(paths, f.path)
-		}
-	}
-	s.mu.RUnlock()
-	for _, path := range paths {
+	for _, path := range s.actionPaths() { // a later result replaces an earlier one
 		if err := readActionResults(path, jsonList(ids), out); err != nil && !isRemoved(path) {
 			return nil, err
 		}
 	}
 	return out, nil
+}
+
+// actionPaths returns the paths of the segments that can have action results, the oldest first.
+func (s *store) actionPaths() (paths []string) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	for _, f := range s.segments {
+		if f.tier == tierImportant {
+			paths = append(paths, f.path)
+		}
+	}
+	return paths
+}
+
+// resolvedAttempts reports for the attempts in the ID range of q whether a resend or discard has resolved them.
+// Those with a resend under q.ResendKey do not count as resolved.
+func (s *store) resolvedAttempts(q listQuery) (map[int64]bool, error) {
+	resolved := map[int64]bool{}
+	for _, path := range s.actionPaths() {
+		if err := readResolvedAttempts(path, q, resolved); err != nil && !isRemoved(path) {
+			return nil, err
+		}
+	}
+	return resolved, nil
+}
+
+// readResolvedAttempts adds the segment at path to the result of [store.resolvedAttempts].
+func readResolvedAttempts(path string, q listQuery, resolved map[int64]bool) error {
+	c, err := openReadOnly(path)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = c.Close() }() // read only
+	s, _, err := c.Prepare("SELECT message, key = ?3 FROM resent WHERE message >= ?1 AND message < ?2 AND (key IN (?3, ?4) OR doc ->> 'outcome' = 'done')")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = s.Close() }()
+	if err := errors.Join(s.BindInt64(1, q.From), s.BindInt64(2, q.To), s.BindText(3, q.ResendKey), s.BindText(4, discardKey)); err != nil {
+		return err
+	}
+	for s.Step() {
+		id, hasKey := s.ColumnInt64(0), s.ColumnBool(1)
+		if _, seen := resolved[id]; hasKey || !seen {
+			resolved[id] = !hasKey
+		}
+	}
+	return s.Err()
 }
 
 // isRemoved reports whether the file at path no longer exists. Retention can delete a segment during a query.

@@ -32,6 +32,11 @@ type listQuery struct {
 
 	OmitLetters bool `json:"omit_letters,omitempty"` // omit dead letters, and the attempts that led to them
 
+	// OmitResolved omits the resolved messages that have no resend with the idempotency key ResendKey. Those of a
+	// node with an earlier release may remain.
+	OmitResolved bool   `json:"omit_resolved,omitempty"`
+	ResendKey    string `json:"resend_key,omitempty"`
+
 	omitRetriedBySender bool // see isRetriedBySender
 }
 
@@ -226,7 +231,8 @@ type matcher struct {
 	cause       string // a failure group ID; empty: no filter
 	origin      originFilter
 	key         keyFilter
-	keyHashes   []uint64 // under which the messages that match key are indexed
+	resolved    map[int64]bool // attempts that [listQuery.OmitResolved] omits, unless the message may have later deliveries
+	keyHashes   []uint64       // under which the messages that match key are indexed
 	keysOf      func(*record) []trace.Key
 	decrypt     func(ciphertext, cid, part string) []byte
 }
@@ -305,7 +311,7 @@ func (m *matcher) mayMatch(doc []byte) bool {
 
 // matches applies the filters that the SQL statement does not cover.
 func (m *matcher) matches(r *record, s *sqlite3.Stmt) bool {
-	if !m.matchesSummary(r) {
+	if m.resolved[r.id] && r.summary.isSoleDelivery() || !m.matchesSummary(r) {
 		return false
 	}
 	if m.text == "" && m.field == "" {

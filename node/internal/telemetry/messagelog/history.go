@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"math"
 	"slices"
+	"strings"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb/textlimit"
@@ -34,6 +35,12 @@ func (s *summary) messageKey() string {
 	return sourceMessageKey(s.Channel, s.Source)
 }
 
+// isSoleDelivery reports whether no other delivery can reopen the message once this attempt is resolved. A record
+// that is rejected again is listed by its dead letter.
+func (s *summary) isSoleDelivery() bool {
+	return s.messageKey() == "" || strings.HasPrefix(s.Identity, RecordKeyPrefix)
+}
+
 // historyQuery asks a node for the processing attempts that it has stored for the given message identities.
 type historyQuery struct {
 	Identities []string  `json:"identities"`
@@ -51,6 +58,7 @@ type attempt struct {
 	Cause         string          `json:"cause,omitempty"`      // failure group ID; empty if it succeeded
 	Matches       bool            `json:"matches,omitempty"`    // it passes historyQuery.Filter
 	Resolution    *api.Resolution `json:"resolution,omitempty"` // set if a resend or discard resolved this attempt
+	KeyUnused     bool            `json:"key_unused,omitempty"` // no resend has the filter's ResendKey; absent from older nodes
 }
 
 // history lists the attempts to process one message, including retries and resends.
@@ -112,6 +120,7 @@ func (l *Log) localHistories(ctx context.Context, q historyQuery) (map[string]hi
 		for i, a := range h.Attempts {
 			id, _, _ := parseID(a.ID) // generated above
 			h.Attempts[i].Resolution = results[id].resolution()
+			h.Attempts[i].KeyUnused = q.Filter.OmitResolved && results[id][q.Filter.ResendKey].CID == ""
 		}
 	}
 	return byIdentity, err

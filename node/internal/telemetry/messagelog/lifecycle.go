@@ -236,6 +236,12 @@ func isRetriedBySender(m api.Message) bool {
 	return m.Outcome == outcomes[outcomeRefused] && m.State == api.MessageRefused || m.State == api.MessageRetrying && readings.Buffered(m.Transport)
 }
 
+// isSettled reports whether a resend by query has nothing to do or to report for m, whose history is h. It reports
+// a result that is stored under its idempotency key, and why it skips a batch or the step of a workflow.
+func isSettled(m api.Message, h *history) bool {
+	return m.Resolved && h.Attempts[h.targetIndex()].KeyUnused && !m.Batch && m.Transport != TransportWorkflow
+}
+
 // messages returns a page with one row per message. It reads pages of attempts until the page is
 // full or [maxScanTime] has passed.
 func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
@@ -263,7 +269,7 @@ func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
 			if !isListedAttempt(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
-			if !q.matchesMessage(m) || q.omitRetriedBySender && isRetriedBySender(m) {
+			if !q.matchesMessage(m) || q.omitRetriedBySender && isRetriedBySender(m) || q.OmitResolved && isSettled(m, all[m.Identity]) {
 				continue
 			}
 			if len(out.Items) == want {

@@ -137,8 +137,14 @@ func (l *Log) localPage(ctx context.Context, q listQuery) (nodePage, error) {
 	}
 	l.awaitFlush(ctx)
 	l.setIDRange(&q)
+	m := l.newMatcher(q)
 	var err error
-	p.More, p.At, err = l.store.list(ctx, q, l.newMatcher(q), func(r *record) { p.Items = append(p.Items, l.messageOf(r, keyFilter(q.Key))) })
+	if q.OmitResolved {
+		if m.resolved, err = l.store.resolvedAttempts(q); err != nil {
+			return p, err
+		}
+	}
+	p.More, p.At, err = l.store.list(ctx, q, m, func(r *record) { p.Items = append(p.Items, l.messageOf(r, keyFilter(q.Key))) })
 	return p, err
 }
 

@@ -30,6 +30,16 @@ func (l *Log) ListLogged(ctx context.Context, q api.MessageQuery) (api.Messages,
 // Select returns a page of the messages that a bulk action applies to, the oldest first. It excludes
 // those that arrive after the first page; otherwise, messages that fail again would be resent endlessly.
 func (l *Log) Select(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error) {
+	return l.selectPage(ctx, q, q.Unresolved || q.Cause != "", "", permission)
+}
+
+// SelectToResend is like [Log.Select], but omits the resolved messages, except those that were resent under the
+// idempotency key. A repeated request therefore selects the same page again.
+func (l *Log) SelectToResend(ctx context.Context, q api.MessageQuery, idempotencyKey string, permission content.Permission) (api.Messages, error) {
+	return l.selectPage(ctx, q, true, idempotencyKey, permission)
+}
+
+func (l *Log) selectPage(ctx context.Context, q api.MessageQuery, omitResolved bool, resendKey string, permission content.Permission) (api.Messages, error) {
 	byDefault := len(q.Outcome) == 0 && !q.Unresolved
 	if byDefault {
 		q.Outcome = []string{outcomes[outcomeFailed], outcomes[outcomeRefused]}
@@ -49,6 +59,7 @@ func (l *Log) Select(ctx context.Context, q api.MessageQuery, permission content
 		}
 	}
 	all.MessageQuery, all.Oldest = q, true
+	all.OmitResolved, all.ResendKey = omitResolved, resendKey
 	found, err := l.messages(ctx, all)
 	if found.Next != "" {
 		found.Next += "~" + strconv.FormatInt(q.To.UnixMicro(), 36)

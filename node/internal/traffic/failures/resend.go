@@ -77,7 +77,7 @@ func (f *Manager) resendAll(ctx context.Context, in api.Resend, account string, 
 		requests = append(requests, named...)
 	}
 	if in.Query != nil {
-		found, err := f.log.Select(ctx, *in.Query, permission)
+		found, err := f.log.SelectToResend(ctx, *in.Query, in.Key, permission)
 		if err != nil {
 			return out, err
 		}
