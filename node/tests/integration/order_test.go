@@ -265,7 +265,7 @@ func lookUpInsideQuery(s *site, db database) {
 	const lookup = "steps: [{name: found, lookup: {table: {connection: db, driver: postgres, table: orders, match: {id: item}}}}]"
 	api := s.useOrderAPI(nil)
 	s.deployExport(db, 4, claiming, lookup, toLog, toAPI)
-	s.exec(db, "UPDATE orders SET item = 'x' WHERE id = 2", "CREATE TABLE log (id bigint CONSTRAINT not_3 CHECK (id <> 3))")
+	s.exec(db, "UPDATE orders SET item = CASE id WHEN 2 THEN 'x' ELSE id::text END", "CREATE TABLE log (id bigint CONSTRAINT not_3 CHECK (id <> 3))")
 	s.runJob()
 	s.done(2, 0, 2)
 	s.equal("accepted", api, "1 4")

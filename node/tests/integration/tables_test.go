@@ -112,10 +112,11 @@ func TestTables(t *testing.T) {
 			db := s.useDatabase(driver)
 			tests := map[string]func(*site, database){
 				"lookup": lookUpCustomers, "header and lines": storeInvoices, "update": updateOnly, "retain": retainValues, "copy": copyTable,
-				"times": exportTimes, "keys": distinguishKeys,
+				"times": exportTimes, "keys": distinguishKeys, "batched lookups": lookUpInBatches,
 			}
 			if driver == "postgres" {
 				tests["sftp"], tests["workbook"], tests["filter"] = loadFromSFTP, loadWorkbook, filterOrders
+				tests["unparsable keys"] = lookUpUnparsableKeys
 			}
 			for name, test := range tests {
 				s.sub(name, func(s *site) { test(s, db) })
@@ -203,7 +204,7 @@ func lookUpCustomers(s *site, db database) {
 	s.resend(unknown, "")
 	s.hasRows(db, "SELECT * FROM orders ORDER BY 1", "1,17", "2,20", "5,17", "6,20")
 
-	// With many keys, the table is read at once. Duplicates are still rejected.
+	// Many keys are queried together. Duplicates are still rejected.
 	s.exec(db, "DELETE FROM orders", "INSERT INTO customers VALUES "+numbered(300, "(%d, 'K%[1]d')", ","))
 	s.drop("3.csv", "id;customer\n"+numbered(301, "%d;K%[1]d\n", "")+"302;C2\n")
 	s.done(300, 0, 2)

@@ -105,7 +105,22 @@ func (r *reader) query(ctx context.Context, c *service.Call, operation string, a
 	fields["transaction"] = json.RawMessage(strconv.Quote(id))
 	var rows json.RawMessage
 	err = r.call(ctx, c, operation, fields, &rows)
+	if err != nil {
+		r.restore(ctx, c, query.Connection, id)
+	}
 	return rows, err
+}
+
+// restore makes a transaction usable after a failed query, such as the lookup of a key that its column cannot parse.
+// Only PostgreSQL needs that.
+func (r *reader) restore(ctx context.Context, c *service.Call, connection, transaction string) {
+	var result struct{ Dialect string }
+	args := map[string]string{"connection": connection}
+	if r.call(ctx, c, "sql.dialect", args, &result) != nil || result.Dialect != "postgres" {
+		return
+	}
+	args["transaction"], args["sql"] = transaction, "ROLLBACK TO SAVEPOINT preview"
+	_ = r.call(ctx, c, "sql.exec", args, new(any)) // the next query reports that the transaction has failed
 }
 
 // transaction returns the transaction for a query. In SQLite, a SELECT cannot write, and a transaction would block writers.
@@ -127,6 +142,10 @@ func (r *reader) transaction(ctx context.Context, c *service.Call, connection, k
 	if result.Dialect == "postgres" { // a rollback does not reset sequences
 		args["transaction"], args["sql"] = result.Transaction, "SELECT set_config('transaction_read_only', 'on', true)"
 		if err := r.call(ctx, c, "sql.one", args, new(any)); err != nil {
+			return "", err
+		}
+		args["sql"] = "SAVEPOINT preview"
+		if err := r.call(ctx, c, "sql.exec", args, new(any)); err != nil {
 			return "", err
 		}
 	}

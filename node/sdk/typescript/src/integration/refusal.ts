@@ -19,6 +19,9 @@ export function rejecting<T>(refused: (error: ServiceError) => boolean, operatio
 /** Reports whether a connection cannot send the values, or they exceed its size limit. */
 export const unsendable = (error: ServiceError): boolean => error.code === "invalid_arguments" || error.status === 413;
 
+/** Reports whether a database cannot convert a value. */
+export const invalidValue = (error: ServiceError): boolean => detailsOf(error).sqlstate?.startsWith("22") === true;
+
 /** Runs work for a whole run. It has no record to reject, so Invalid fails the run without a retry. */
 export function failing<T>(work: () => T): T {
   try {

@@ -1,0 +1,100 @@
+// The statements that look up many keys at once. Each compares like `column = :value`, so the database's collation
+// and type coercion decide which row belongs to which key.
+import { quoteName, quoteTable, type TableName } from "./statements";
+import type { Data } from "./types";
+
+/** The table of a lookup. Without `columns`, all are read. */
+export type LookupTable = TableName & { columns?: readonly string[] };
+
+/** The column of a result that identifies the keys that match its row. */
+export const positionColumn = "signalbox_position";
+
+/** MySQL would compare a text column with a number numerically, so that 7 matches 007 and 7a. */
+export const mysqlValue = (value: unknown): unknown => (typeof value === "number" ? String(value) : value);
+
+/** How one database looks up many keys. A key has a value for each of the names. */
+export interface BatchDialect {
+  maxKeys: number;
+  /** Matches the texts that the statement would not pass on like a single parameter. */
+  excluded?: RegExp;
+  /** Matches the values for which only a single query shows that they have no match. */
+  rounded?: RegExp;
+  /** Returns the query and its parameters. If it has fewer rows than the limit, they are all the matches. */
+  statement(table: LookupTable, names: string[], keys: Data[], limit: number): [string, Data];
+}
+
+export const columnsOf = ({ driver, columns = [] }: LookupTable, prefix = ""): string =>
+  columns.map((name) => prefix + quoteName(name, driver)).join(", ") || `${prefix}*`;
+
+/** Rounds up to a power of two, so that few different statements are prepared. */
+export const padded = (count: number): number => 1 << (32 - Math.clz32(count - 1));
+
+/** The limit stops a key with very many rows. It also makes the database filter the table first, in one scan at most. */
+const matchesOf = (table: LookupTable, columns: string, filter: string, limit: number): string =>
+  `(SELECT ${columns} FROM ${quoteTable(table)} WHERE ${filter} LIMIT ${limit}) AS m`;
+
+/** Each parameter is an array, which gets its type from the first comparison with its column. */
+const postgres: BatchDialect = {
+  maxKeys: 500,
+  // An array has other escapes than JSON, and the connector converts a single time with an offset or nanoseconds.
+  excluded: /[\p{Cc}\p{Cs}]|:\d\d(\.\d{7}|(\.\d+)?[+-]\d\d:\d\d$)/u,
+  statement(table, names, keys, limit) {
+    const params: Data = {};
+    for (const [i, name] of names.entries()) params[`k${i}`] = `{${JSON.stringify(keys.map((key) => key[name])).slice(1, -1)}}`;
+    const columns = names.map((name) => quoteName(name, table.driver));
+    const arrays = `unnest(${names.map((_, i) => `:k${i}`).join(", ")})`;
+    const inArrays = columns.map((column, i) => `${column} = ANY(:k${i})`).join(" AND ");
+    // For several columns, that would select every combination of the values, so it only provides the types.
+    const filter = names.length === 1 ? inArrays : `(true OR ${inArrays}) AND (${columns.join(", ")}) IN (SELECT * FROM ${arrays})`;
+    const read = table.columns?.length ? columnsOf({ ...table, columns: [...new Set([...table.columns, ...names])] }) : "*";
+    const numbered = `${arrays} WITH ORDINALITY AS k (${names.map((_, i) => `k${i}`).join(", ")}, n)`;
+    const equal = columns.map((column, i) => `m.${column} = k.k${i}`).join(" AND ");
+    return [`SELECT k.n::int - 1 AS ${positionColumn}, ${columnsOf(table, "m.")} FROM ${matchesOf(table, read, filter, limit)} JOIN ${numbered} ON ${equal} LIMIT ${limit}`, params];
+  },
+};
+
+/** The keys are one JSON array. Like a parameter, the result of an expression has no affinity. */
+const sqlite: BatchDialect = {
+  maxKeys: 500,
+  excluded: /[\p{Cc}\p{Cs}]/u,
+  statement(table, names, keys, limit) {
+    const isSingle = names.length === 1;
+    const list = isSingle ? keys.map((key) => key[names[0]!]) : keys.map((key) => names.map((name) => key[name]));
+    const values = isSingle ? ["+k.value"] : names.map((_, i) => `(k.value ->> ${i})`);
+    const columns = names.map((name) => quoteName(name, table.driver));
+    const filter = `(${columns.join(", ")}) IN (SELECT ${values.join(", ")} FROM json_each(:keys) AS k)`;
+    const equal = columns.map((column, i) => `m.${column} = ${values[i]!}`).join(" AND ");
+    const joined = `json_each(:keys) AS k CROSS JOIN ${matchesOf(table, "*", filter, limit)} ON ${equal}`;
+    return [`SELECT k.key AS ${positionColumn}, ${columnsOf(table, "m.")} FROM ${joined} LIMIT ${limit}`, { keys: JSON.stringify(list) }];
+  },
+};
+
+/**
+ * In a derived table, the keys would get the connection's collation and lose their coercion. The position is therefore
+ * a text with a 1 or 0 for each key.
+ */
+const mysql: BatchDialect = {
+  maxKeys: 256,
+  // MariaDB rounds a fraction when it looks up a single value in an index of integers.
+  rounded: /^\s*[+-]?\d*(\.\d|\.?e-)/i,
+  statement(table, names, keys, limit) {
+    const params: Data = {};
+    const columns = names.map((name) => quoteName(name, table.driver));
+    const tests: string[] = [];
+    for (let i = 0, n = padded(keys.length); i < n; i++) {
+      const key = keys[i] ?? keys[0];
+      let test = "";
+      for (let j = 0; j < names.length; j++) {
+        const name = `k${i}_${j}`;
+        params[name] = mysqlValue(key[names[j]!]);
+        test += `${j === 0 ? "" : " AND "}${columns[j]!} = :${name}`;
+      }
+      tests.push(test);
+    }
+    const filter = names.length === 1 ? `${columns[0]!} IN (:${Object.keys(params).join(", :")})` : tests.join(" OR ");
+    const flags = `CAST(CONCAT((${tests.join(") IS TRUE, (")}) IS TRUE) AS CHAR)`;
+    return [`SELECT ${columnsOf(table)}, ${flags} AS ${positionColumn} FROM ${quoteTable(table)} WHERE ${filter} LIMIT ${limit}`, params];
+  },
+};
+
+export const batchDialects: { [dialect: string]: BatchDialect } = { postgres, mysql, sqlite };
