@@ -69,7 +69,7 @@ func (s *session) digest(args gjson.Result) (any, error) {
 			case column < keys:
 				key = appendText(key, strings.TrimSpace(scalarText(value)))
 			case value.Type == gjson.JSON:
-				values = sorter.appendSorted(append(values, 'j'), value.Raw, 0)
+				values = sorter.canonical.appendValue(append(values, 'j'), value.Raw)
 			default:
 				values = appendText(append(values, 't'), scalarText(value))
 			}

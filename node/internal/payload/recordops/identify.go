@@ -7,20 +7,17 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 
 	"github.com/tidwall/gjson"
 
+	"signalbox.internal/node/internal/platform/digestmap"
 	"signalbox.internal/node/service"
 )
 
 // maxCounted bounds the memory of an identifier. Further distinct values are identified by content and position.
 const maxCounted = 800_000
-
-// maxScanDepth limits the levels of JSON that are inspected, because each one scans its content again.
-const maxScanDepth = 16
 
 var blobHandle = regexp.MustCompile(`"\$blob":"(\w+)"`)
 
@@ -29,57 +26,60 @@ var blobHandle = regexp.MustCompile(`"\$blob":"(\w+)"`)
 type identifier struct {
 	blobs *service.Blobs
 
-	mu      sync.Mutex
-	seen    map[uint64]uint32
-	total   uint32
-	scratch []byte
-	fields  []jsonField // a stack, for appendSorted
+	mu        sync.Mutex
+	seen      digestmap.Map[struct{}] // by content
+	repeats   digestmap.Map[uint32]   // of those in seen that have occurred again
+	total     uint32
+	canonical canonicalizer
+	scratch   []byte
 }
 
-func newIdentifier(blobs *service.Blobs) *identifier {
-	return &identifier{blobs: blobs, seen: map[uint64]uint32{}}
-}
+func newIdentifier(blobs *service.Blobs) *identifier { return &identifier{blobs: blobs} }
 
 func (i *identifier) id(scope, value string) string {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.scratch = i.appendSorted(append(append(i.scratch[:0], scope...), 0), value, 0)
-	sum := sha256.Sum256(i.scratch)
-	content := binary.BigEndian.Uint64(sum[:])
-	occurrence, known := i.seen[content]
-	i.total++
-	if known || len(i.seen) < maxCounted {
-		i.seen[content]++
-	} else {
-		occurrence = i.total
-	}
-	binary.BigEndian.PutUint64(sum[:], content+uint64(occurrence))
-	return base64.RawURLEncoding.EncodeToString(sum[:8])
+	i.scratch = i.canonical.appendValue(i.start(scope), value)
+	return i.finish()
 }
 
-// jsonField is the JSON of a field, or of an array's element, which has no name.
-type jsonField struct{ name, value string }
+// idsOf returns the ID of each element of a JSON array.
+func (i *identifier) idsOf(scope, list string) []string {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	ids := []string{}
+	for at := skipSeparators(list, 1); !isClosed(list, at); at = skipSeparators(list, at) {
+		i.scratch, at = i.canonical.appendAt(i.start(scope), list, at, 0)
+		ids = append(ids, i.finish())
+	}
+	return ids
+}
 
-// appendSorted appends a form of a JSON value that does not depend on the order of its fields.
-func (i *identifier) appendSorted(out []byte, value string, depth int) []byte {
-	if value == "" || depth == maxScanDepth || value[0] != '{' && value[0] != '[' {
-		return append(out, value...)
+// start returns the text that precedes a value's canonical form.
+func (i *identifier) start(scope string) []byte { return append(append(i.scratch[:0], scope...), 0) }
+
+// finish returns the ID of the text in scratch.
+func (i *identifier) finish() string {
+	sum := sha256.Sum256(i.scratch)
+	content := binary.BigEndian.Uint64(sum[:])
+	binary.BigEndian.PutUint64(sum[:], content+uint64(i.occurrence(content)))
+	var id [11]byte
+	base64.RawURLEncoding.Encode(id[:], sum[:8])
+	return string(id[:])
+}
+
+// occurrence counts a value, and returns what distinguishes it from the equal ones before it.
+func (i *identifier) occurrence(content uint64) uint32 {
+	i.total++
+	if i.seen.Len() == maxCounted && i.seen.Find(content) == nil {
+		return i.total
 	}
-	start := len(i.fields)
-	gjson.Parse(value).ForEach(func(name, element gjson.Result) bool {
-		i.fields = append(i.fields, jsonField{name.Raw, element.Raw})
-		return true
-	})
-	own := i.fields[start:]
-	if value[0] == '{' {
-		slices.SortFunc(own, func(a, b jsonField) int { return strings.Compare(a.name, b.name) })
+	if _, known := i.seen.Add(content); !known {
+		return 0
 	}
-	out = append(out, value[0])
-	for _, m := range own {
-		out = append(i.appendSorted(append(out, m.name...), m.value, depth+1), ',')
-	}
-	i.fields = i.fields[:start]
-	return append(out, ')')
+	repeats, _ := i.repeats.Add(content)
+	*repeats++
+	return *repeats
 }
 
 // withDigests replaces blob handles, which differ in each attempt, with the digests of their bytes.
@@ -105,22 +105,19 @@ func (i *identifier) withDigests(value string) (_ string, failure error) {
 // values do not count. It avoids encoding/json, which would take longer than identifying the values. With `input`,
 // the only value is the call's input.
 func (s *session) identify(args gjson.Result) (any, error) {
-	scope, identifier := args.Get("scope").Str, s.others
-	if args.Get("alone").Bool() {
+	in := args.Map()
+	scope, identifier := in["scope"].Str, s.others
+	if in["alone"].Bool() {
 		identifier = newIdentifier(s.blobs)
 	} else if scope == "" {
 		identifier = s.ids
 	}
-	if args.Get("input").Bool() {
+	if in["input"].Bool() {
 		return []string{identifier.id(scope, string(s.input))}, nil
 	}
-	ids := []string{}
-	for _, value := range args.Get("values").ForEach {
-		stable, err := identifier.withDigests(value.Raw)
-		if err != nil {
-			return nil, err
-		}
-		ids = append(ids, identifier.id(scope, stable))
+	values, err := identifier.withDigests(in["values"].Raw)
+	if err != nil {
+		return nil, err
 	}
-	return ids, nil
+	return identifier.idsOf(scope, values), nil
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"runtime/debug"
 	"sync"
 
 	"github.com/tidwall/gjson"
@@ -39,7 +40,20 @@ func (s *session) Close() error {
 	}
 	s.reader.close()
 	s.reader = nil
+	s.releaseDigests()
 	return nil
+}
+
+// largeRun is the number of records whose digests are worth a garbage collection.
+const largeRun = 500_000
+
+// releaseDigests returns a large run's memory to the operating system, which a busy node would otherwise retain.
+func (s *session) releaseDigests() {
+	isLarge := s.ids.total >= largeRun
+	s.ids, s.others, s.keys = newIdentifier(s.blobs), newIdentifier(s.blobs), nil
+	if isLarge {
+		debug.FreeOSMemory()
+	}
 }
 
 // Operations returns the operations for [service.NewHost]. tempDir holds the string tables of large workbooks.

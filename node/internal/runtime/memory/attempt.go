@@ -75,9 +75,9 @@ func (a *Attempt) Compare(ctx context.Context, records []Record) (out Comparison
 		for i, r := range records {
 			e := t.find(r.Key)
 			switch {
-			case e == nil && t.size >= a.store.cfg.MaxKeys:
+			case e == nil && t.size() >= a.store.cfg.MaxKeys:
 				out.Full = append(out.Full, i)
-			case e != nil && a.known(e) == r.Values|deliveredBit:
+			case e != nil && a.known(r.Key, e) == r.Values|deliveredBit:
 				e.visit = max(e.visit, a.skipped)
 			default:
 				if e != nil && e.digest|deliveredBit == r.Values|deliveredBit {
@@ -101,40 +101,40 @@ func (a *Attempt) areUnchanged(ctx context.Context, records []Record) (bool, err
 	}
 	return !slices.ContainsFunc(records, func(r Record) bool {
 		e := j.table.find(r.Key)
-		return e == nil || a.hasExpired(*e) || a.known(e) != r.Values|deliveredBit
+		return e == nil || a.hasExpired(*e) || a.known(r.Key, e) != r.Values|deliveredBit
 	}), nil
 }
 
 // known returns the digest with which the next record of a key is compared. What earlier attempts of the run have
 // stored does not count, so that each attempt passes the same records.
-func (a *Attempt) known(e *entry) uint64 {
+func (a *Attempt) known(key uint64, e *entry) uint64 {
 	switch {
 	case a.writer != nil && e.visit == a.skipped+1:
 		return e.digest | deliveredBit
 	case a.Repeat:
 		return 0
 	case e.run == a.run:
-		return a.journal.table.before[e.key]
+		return a.journal.table.before[key]
 	}
 	return e.digest
 }
 
 // claim replaces the entry old, which can be nil.
 func (a *Attempt) claim(t *table, r Record, old *entry) {
-	next := entry{key: r.Key, digest: r.Values &^ deliveredBit, run: a.run, claimed: dayOf(a.store.cfg.Now()), visit: a.skipped + 1}
+	next := entry{digest: r.Values &^ deliveredBit, run: a.run, claimed: dayOf(a.store.cfg.Now()), visit: a.skipped + 1}
 	c := claim{key: r.Key}
 	var before uint64
 	if old != nil {
 		c.continues = old.run == a.run || old.digest&^deliveredBit == next.digest
 		switch old.visit {
 		case a.skipped:
-			before = a.known(old)
+			before = a.known(r.Key, old)
 		case a.skipped + 1:
 			before = t.before[r.Key]
 		}
 	}
-	t.put(next, before)
-	a.unsaved.put(next, before)
+	t.put(r.Key, next, before)
+	a.unsaved.put(r.Key, next, before)
 	a.open = append(a.open, c)
 }
 
@@ -228,9 +228,9 @@ func (a *Attempt) ForgetAbsent(ctx context.Context) error {
 // forget removes the selected entries, and returns their number.
 func (a *Attempt) forget(t *table, selected func(entry) bool) int {
 	var keys []uint64
-	for e := range t.all() {
-		if selected(e) {
-			keys = append(keys, e.key)
+	for key, e := range t.entries.All() {
+		if selected(*e) {
+			keys = append(keys, key)
 		}
 	}
 	for _, key := range keys {

@@ -166,7 +166,7 @@ func (j *journal) append(ctx context.Context, w *writer, o operations) error {
 func (j *journal) write(ctx context.Context, w *writer, entries ...odb.CursorEntry) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
-	value, err := json.Marshal(head{owner: w.owner, First: j.segments[0].key, Last: j.last(), Keys: j.table.size})
+	value, err := json.Marshal(head{owner: w.owner, First: j.segments[0].key, Last: j.last(), Keys: j.table.size()})
 	if err == nil {
 		err = j.cursor.Write(ctx, j.cursors, w.fence, append(entries, odb.CursorEntry{Key: headKey, Value: value})...)
 	}
@@ -179,14 +179,14 @@ func (j *journal) write(ctx context.Context, w *writer, entries ...odb.CursorEnt
 // appendTable stores every entry of the table.
 func (j *journal) appendTable(ctx context.Context, w *writer) error {
 	var o operations
-	for e := range j.table.all() {
+	for key, e := range j.table.entries.All() {
 		if len(o)+putSize > maxSegment {
 			if err := j.append(ctx, w, o); err != nil {
 				return err
 			}
 			o = o[:0]
 		}
-		o.put(e, j.table.before[e.key])
+		o.put(key, *e, j.table.before[key])
 	}
 	return j.append(ctx, w, o)
 }
@@ -195,7 +195,7 @@ func (j *journal) appendTable(ctx context.Context, w *writer) error {
 // oldest first, so that the remaining ones give the same table after any interruption.
 func (j *journal) compact(ctx context.Context, w *writer) error {
 	const slack = 1000 * segmentCost
-	if j.weight < 3*putSize*j.table.size+slack {
+	if j.weight < 3*putSize*j.table.size()+slack {
 		return nil
 	}
 	obsolete := len(j.segments)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
@@ -312,15 +313,15 @@ func TestRenameAndDeletion(t *testing.T) {
 
 func FuzzApply(f *testing.F) {
 	var o operations
-	o.put(entry{key: 1}, 3)
+	o.put(1, entry{}, 3)
 	o.add(opConfirm, 1)
 	o.add(opForget, 1)
 	f.Add([]byte(o))
 	f.Add([]byte(o[:12]))
 	f.Fuzz(func(t *testing.T, stored []byte) {
 		var into table
-		if into.apply(stored) == nil && into.size != len(slices.Collect(into.all())) {
-			t.Errorf("the size is %d", into.size)
+		if into.apply(stored) == nil && into.size() != len(maps.Collect(into.entries.All())) {
+			t.Errorf("the size is %d", into.size())
 		}
 	})
 }

@@ -60,5 +60,5 @@ func TestVisitsWrapAround(t *testing.T) {
 	r.must(a.ForgetAbsent(t.Context()))
 	r.must(a.Close(t.Context()))
 	r.equal("after forgetting the absent keys", r.deliver(s, records(1, 1, 2, 2, 3, 1)), []int{1, 2})
-	r.equal("bytes per key", unsafe.Sizeof(entry{}), 24)
+	r.equal("bytes per key", unsafe.Sizeof(uint64(0))+unsafe.Sizeof(entry{}), 24)
 }
