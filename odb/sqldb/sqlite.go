@@ -35,7 +35,7 @@ func sqliteDialect() *dialect {
 	return &dialect{
 		name:  "sqlite",
 		now:   "CAST(unixepoch('subsec')*1000000 AS INTEGER)",
-		limit: "LIMIT ?",
+		limit: "LIMIT ? + 0", // with a bare parameter, SQLite compiles the statement again for each execution
 		types: map[string]string{
 			"ID": "TEXT", "INT": "INTEGER", "FLAG": "INTEGER", "DOC": "TEXT", "BLOB": "BLOB",
 		},
