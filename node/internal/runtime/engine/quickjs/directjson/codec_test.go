@@ -179,7 +179,10 @@ func randomJSON(r *rand.Rand, depth int) string {
 			if n > maxKeys {
 				name = fmt.Sprintf(`"k%d"`, i)
 			} else if r.IntN(50) == 0 {
-				name = pick(r, `"0"`, `"12"`, `"4294967294"`, `"01"`, `"toJSON"`)
+				name = pick(r, `"2147483648"`, `"4294967294"`, `"01"`, `"toJSON"`)
+			}
+			if r.IntN(4) == 0 {
+				name = pick(r, `"0"`, `"2"`, `"12"`, `"2147483647"`, `"-1"`, fmt.Sprintf(`"%d"`, r.IntN(1000)))
 			}
 			parts[i] = space + name + space + ":" + randomJSON(r, depth+1)
 		}
@@ -260,7 +263,11 @@ func TestScriptValues(t *testing.T) {
 		long + ` + "\ud83d" + ("\ude00" + "ab")`:                                      true,
 		`"\ud800"`:                                                                    false,
 		`{"\udc00": 1}`:                                                               false,
-		`{b: 1, 2: 1}`:                                                                false,
+		`{b: 1, 10: 2, a: 3, 2: {1: 4, 2147483647: 5, 0: undefined}}`:                 true,
+		`((o) => (delete o[2], o[0] = 4, o))({1: 1, 2: 2, 3: 3})`:                     true,
+		`Object.defineProperty({2: 1}, 1, {value: 0})`:                                true,
+		`{get 1() { return 1; }}`:                                                     false,
+		`{3: 1, 2147483648: 2, 1: 3}`:                                                 false,
 		`{b: 1, 4294967294: 1}`:                                                       false,
 		`{get a() { return 1; }}`:                                                     false,
 		`{toJSON() { return 1; }}`:                                                    false,
@@ -349,7 +356,7 @@ func TestMemoryLimit(t *testing.T) {
 }
 
 func FuzzSameAsEngine(f *testing.F) {
-	for _, seed := range []string{`{"a":[1,-2.50e3,"é\n\ud83d\ude00"],"a":null,"1":{}}`, `[{"k":true},{"k":false,"l":"\ud800"}]`, ` 0.1 `} {
+	for _, seed := range []string{`{"a":[1,-2.50e3,"é\n\ud83d\ude00"],"a":null,"1":{}}`, `[{"k":true},{"k":false,"l":"\ud800"}]`, ` 0.1 `, `{"b":1,"10":2,"2":{"1":3,"2":4}}`} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

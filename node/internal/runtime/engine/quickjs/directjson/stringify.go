@@ -4,7 +4,9 @@ package directjson
 
 import (
 	"bytes"
+	"cmp"
 	"math"
+	"math/bits"
 	"slices"
 	"strconv"
 	"unsafe"
@@ -25,7 +27,8 @@ const (
 // It declines:
 //
 //   - values other than plain objects, dense arrays, strings, numbers, booleans, null and undefined;
-//   - toJSON, enumerable getters, keys that consist of digits, lone surrogates and extreme powers of two;
+//   - toJSON, enumerable getters, lone surrogates and extreme powers of two;
+//   - keys that consist of digits, unless they are integers below 2³¹ without a leading zero;
 //   - nesting deeper than 200 levels, and text longer than 16 MiB or than the VM's free memory.
 func (c *Codec) Stringify(v quickjs.Value) (text []byte, ok bool) {
 	if c.vm == nil {
@@ -157,28 +160,38 @@ func (w *writer) array(o *lib.TJSObject, depth int) bool {
 func (w *writer) object(o *lib.TJSObject, depth int) bool {
 	keys := properties(o.Fshape)
 	values := unsafe.Slice(at[value](o.Fprop), len(keys))
+	order := w.listingOrder(keys)
 	w.out = append(w.out, '{')
 	start := len(w.out)
-	for i, p := range keys {
-		if p.Fatom == lib.EJS_ATOM_toJSON || p.Fatom&integerAtom != 0 {
+	for i := range keys {
+		if order != nil {
+			i = order[i]
+		}
+		p := keys[i]
+		if p.Fatom == lib.EJS_ATOM_toJSON {
 			return false
 		}
 		flags := p.F__ccgo0 >> flagBits
-		name, isString := uintptr(0), false
-		if p.Fatom != 0 && flags&lib.MJS_PROP_ENUMERABLE != 0 {
-			name, isString = w.atomString(p.Fatom)
+		name, isListed := uintptr(0), p.Fatom != 0 && flags&lib.MJS_PROP_ENUMERABLE != 0
+		if isListed && p.Fatom&integerAtom == 0 {
+			name, isListed = w.atomString(p.Fatom)
 		}
-		if isString && flags&lib.MJS_PROP_TMASK != 0 {
+		if isListed && flags&lib.MJS_PROP_TMASK != 0 {
 			return false
 		}
-		if !isString || values[i].Ftag == lib.EJS_TAG_UNDEFINED {
+		if !isListed || values[i].Ftag == lib.EJS_TAG_UNDEFINED {
 			w.limit--
 			continue
 		}
 		if len(w.out) > start {
 			w.out = append(w.out, ',')
 		}
-		if !w.key(name) || !w.value(values[i], depth) {
+		if name == 0 {
+			w.integerKey(p.Fatom)
+		} else if !w.key(name) {
+			return false
+		}
+		if !w.value(values[i], depth) {
 			return false
 		}
 	}
@@ -186,7 +199,33 @@ func (w *writer) object(o *lib.TJSObject, depth int) bool {
 	return true
 }
 
-// key declines a key of digits: JavaScript lists those first, in numeric order.
+// rank orders keys as JavaScript lists them: integers first, ascending, and then the others, which have equal ranks.
+func rank(p lib.TJSShapeProperty) uint32 { return min(p.Fatom^integerAtom, integerAtom) }
+
+// listingOrder returns the indexes of the keys by their rank, or nil if they have that order.
+func (w *writer) listingOrder(keys []lib.TJSShapeProperty) []int {
+	i := 1
+	for i < len(keys) && rank(keys[i-1]) <= rank(keys[i]) {
+		i++
+	}
+	if i >= len(keys) {
+		return nil
+	}
+	order := make([]int, len(keys))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(rank(keys[a]), rank(keys[b])), a-b) })
+	w.limit -= len(keys) * bits.Len(uint(len(keys)))
+	return order
+}
+
+func (w *writer) integerKey(atom lib.TJSAtom) {
+	w.out = strconv.AppendUint(append(w.out, '"'), uint64(atom&^integerAtom), 10)
+	w.out = append(w.out, '"', ':')
+}
+
+// key declines a key of digits, because JavaScript lists some that are too large for an integer atom as integers.
 func (w *writer) key(name uintptr) bool {
 	w.out = append(w.out, '"')
 	start := len(w.out)
