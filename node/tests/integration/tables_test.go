@@ -112,7 +112,7 @@ func TestTables(t *testing.T) {
 			db := s.useDatabase(driver)
 			tests := map[string]func(*site, database){
 				"lookup": lookUpCustomers, "header and lines": storeInvoices, "update": updateOnly, "retain": retainValues, "copy": copyTable,
-				"times": exportTimes, "keys": distinguishKeys, "batched lookups": lookUpInBatches,
+				"times": exportTimes, "keys": distinguishKeys, "rejected rows": rejectRows, "batched lookups": lookUpInBatches,
 			}
 			if driver == "postgres" {
 				tests["sftp"], tests["workbook"], tests["filter"] = loadFromSFTP, loadWorkbook, filterOrders

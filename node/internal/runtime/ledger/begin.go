@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"time"
 
 	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/runtime/background"
 	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/tablecheck"
@@ -80,11 +82,13 @@ type begun struct {
 	Watched   bool   `json:"watched,omitempty"`
 	Outdated  string `json:"outdated,omitempty"`
 	Remembers bool   `json:"remembers"`
+
+	Background bool `json:"background"`
 }
 
 // Operations returns the operations that the TypeScript module @signalbox/sdk/integration calls.
 func (l *Ledger) Operations() map[string]service.Operation {
-	return map[string]service.Operation{
+	ops := map[string]service.Operation{
 		"integration.begin": l.begin, "integration.marked": l.marked, "integration.commit": l.commit, "integration.checkTable": tablecheck.Operation(),
 		"integration.compare": memoryOperation(l, l.compare), "integration.remember": memoryOperation(l, remember),
 		"integration.forget":       memoryOperation(l, forgetKeys),
@@ -97,6 +101,8 @@ func (l *Ledger) Operations() map[string]service.Operation {
 		"integration.outdated":      l.outdated,
 		"integration.mirror":        l.mirror,
 	}
+	maps.Copy(ops, background.Operations())
+	return ops
 }
 
 func invalidArgs(format string, args ...any) error {
@@ -131,7 +137,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 		return nil, unavailable(err)
 	}
 	a.CID, a.overwrites = a.origin.CID, in.Overwrites
-	out := begun{Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true}
+	out := begun{Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true, Background: true}
 	out.Open = len(a.open) > 0
 	l.beginWrites(ctx, a, &out)
 	outcomes.Of(c).BeginRun(l.mailRun(a))

@@ -7,16 +7,16 @@ import * as sdk from "../index";
 import { CallContext, classes, connections } from "./call";
 import { installConsole } from "./console";
 import { describeFault } from "./fault";
-import { type Answer, conversions, faultMark, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
+import { type Answer, conversions, faultMark, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open, watchHost } from "./host";
 import { LongNumber } from "./number";
 import { nextRejection, throwUnhandled } from "./rejections";
 import { harden, sealBuiltIns } from "./seal";
 import { declarations, isService, placeOf, type Service } from "./service";
-import { type Ask, askOf, pendingTransactions, resetTransactions, unsettledTransaction } from "./sql";
+import { type Ask, askOf, beginTransaction, pendingTransactions, resetTransactions, unsettledTransaction } from "./sql";
 import { readsStored, resultText, withResponses } from "./stored";
 import { signalSchemas, workflows } from "./workflow/declare";
 
-export { conversions, host, sdk };
+export { beginTransaction, conversions, host, nodeHost, sdk, watchHost };
 
 const services = new Map<string, Service>();
 const files = new Map<string, string>();

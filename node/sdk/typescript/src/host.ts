@@ -77,14 +77,23 @@ export const open = (answer: Answer): unknown => {
   return answer.startsWith(faultMark) ? raise(answer.slice(1)) : read(answer);
 };
 
+let watcher: ((op: string) => void) | undefined;
+
+/** Has a function called before each operation in the node, which it can prevent by throwing. undefined ends that. */
+export function watchHost(watch: typeof watcher): void {
+  watcher = watch;
+}
+
 /** Runs an operation in the node and returns the text for `open`. */
 export const nodeText = (op: string, args: unknown): string => {
+  watcher?.(op);
   if (bridge === undefined) throw new Error("this code is running outside Signalbox: use `signalbox test`, or a fake for " + op);
   return bridge(op, JSON.stringify(args) ?? "null");
 };
 
 /** Runs an operation in the node. */
 export const nodeHost = (op: string, args: unknown, check?: () => void): unknown => {
+  watcher?.(op);
   const answer = direct?.(op, args) ?? null;
   if (answer === null) check?.();
   return open(answer ?? nodeText(op, args));
@@ -93,8 +102,10 @@ export const nodeHost = (op: string, args: unknown, check?: () => void): unknown
 let current: Host = nodeHost;
 
 /** Runs sql.one in the node and gives its row or null, or sql.query and gives its rows. */
-export const nodeQuery = (one: boolean, connection: string, sql: string, params: object | undefined): unknown =>
-  open(ask!(one, connection, sql, params, "") ?? ask!(one, connection, sql, undefined, JSON.stringify(params) ?? "")!);
+export const nodeQuery = (one: boolean, connection: string, sql: string, params: object | undefined): unknown => {
+  watcher?.(one ? "sql.one" : "sql.query");
+  return open(ask!(one, connection, sql, params, "") ?? ask!(one, connection, sql, undefined, JSON.stringify(params) ?? "")!);
+};
 
 /** Calculates in the node; undefined while another host is behind the library. */
 export let calculate = reckon;

@@ -129,13 +129,31 @@ export function resetTransactions(): void {
 const isGenerator = (value: unknown): boolean =>
   typeof value === "object" && /^\[object (Async)?Generator]$/.test(Object.prototype.toString.call(value));
 
-/** Runs `work` in a transaction. Work that leaves a promise rejection unhandled has failed, as if it had thrown. */
-function transact(run: Run, connection: string, work: (tx: SqlExecutor) => unknown): unknown {
+/** A transaction that its creator must end. */
+export interface OpenTransaction {
+  tx: SqlExecutor;
+  commit: () => void;
+  /** It does not throw, and does nothing after the end. */
+  rollback: () => void;
+}
+
+/** Starts a transaction. Until it ends, the call cannot use the connection outside it. */
+export function beginTransaction(run: Run, connection: string): OpenTransaction {
   const { transaction } = run("sql.begin", { connection, scoped: true }) as { transaction: string };
   const target = { connection, transaction };
+  return {
+    tx: new Transaction(run, target),
+    commit: () => { run("sql.commit", target); },
+    rollback: () => { quietly(() => run("sql.rollback", target)); },
+  };
+}
+
+/** Runs `work` in a transaction. Work that leaves a promise rejection unhandled has failed, as if it had thrown. */
+function transact(run: Run, connection: string, work: (tx: SqlExecutor) => unknown): unknown {
+  const transaction = beginTransaction(run, connection);
   const from = nextRejection();
   const rollback = (error: unknown): never => {
-    quietly(() => run("sql.rollback", target));
+    transaction.rollback();
     throw error;
   };
   const commit = (result: unknown): unknown => {
@@ -147,12 +165,12 @@ function transact(run: Run, connection: string, work: (tx: SqlExecutor) => unkno
     if (isGenerator(result)) {
       rollback(misuse(connection, "the callback of a transaction cannot be or return a generator, because its code would run after the commit; use an ordinary or async function"));
     }
-    run("sql.commit", target);
+    transaction.commit();
     return result;
   };
   let result: unknown;
   try {
-    result = work(new Transaction(run, target));
+    result = work(transaction.tx);
   } catch (error) {
     rollback(error);
   }

@@ -2,7 +2,7 @@
 import { hash } from "@signalbox/sdk";
 import { remembers } from "./changed";
 import { EarlyMarks } from "./earlymarks";
-import { Incomplete, Invalid } from "./errors";
+import { Incomplete } from "./errors";
 import { type Item, type Problem, problemOf } from "./item";
 import { LateDelivery } from "./latedelivery";
 import { isFinalKey } from "./latemapping";
@@ -14,8 +14,9 @@ import type { Reopened } from "./reopened";
 import { receiptsOf, reconcile, type Resend, type ResendState } from "./resend";
 import { type FileContext, restoreUnmarkedPart, type RunFile, SingleFile, TrackedFile } from "./runfile";
 import { Spool } from "./spool";
-import { atomically, inQueryTransaction } from "./transaction";
-import type { Integration, Meta, RequestWriter, RunInfo, TableWriter } from "./types";
+import { type Failure, type Part, TableStage } from "./tablestage";
+import { inQueryTransaction } from "./transaction";
+import type { Integration, Meta, RequestWriter, RunInfo } from "./types";
 
 export interface DeliveryOptions {
   /** Distinguishes the idempotency keys of this run from all others. */
@@ -48,6 +49,8 @@ export class Delivery {
   private readonly outlets: Outlet[];
   private readonly phases: Phase<Outlet>[];
   private readonly files = new Map<Outlet, RunFile>();
+  /** By the first target of each. */
+  private readonly tableStages = new Map<Outlet, TableStage>();
   /** The targets whose marks tell what they have of each record. */
   private readonly tracked: Outlet[];
   /** The tables that can mark the query's rows. */
@@ -74,6 +77,9 @@ export class Delivery {
     });
     this.phases = phasesOf(integration, this.outlets);
     this.deferred = this.phases.map(() => new Spool());
+    for (const { stages } of this.phases) {
+      for (const stage of stages) if (stage[0]!.writer.kind === "table") this.tableStages.set(stage[0]!, new TableStage(run, progress, stage));
+    }
     const ordered = this.phases.flatMap(targetsOf);
     this.marking = resend ? [] : this.outlets.filter((outlet) => mayMark(integration, outlet));
     const context: FileContext = { run, progress, keyOf: (id) => this.keyOf(id), marksRows: this.marking.length > 0 };
@@ -118,6 +124,15 @@ export class Delivery {
   }
 
   /**
+   * Starts to write a batch, if all targets are tables of one connection, and returns whether that continues in the
+   * background. In any case, call `deliver` with the same items before any other operation with an effect.
+   */
+  start(items: Item[]): boolean {
+    const tables = this.tableStages.get(this.outlets[0]!);
+    return tables?.outlets.length === this.outlets.length && !this.run.transaction && tables.start(items);
+  }
+
+  /**
    * Passes a batch through the current phase, and sets the problem of each item that a target rejects. Returns how many
    * items, from the first, have passed: all, unless a rejection has ended the run.
    */
@@ -125,12 +140,12 @@ export class Delivery {
     const { stages, files } = this.phases[this.phase]!;
     for (this.passed = 0; this.passed < stages.length;) {
       const stage = stages[this.passed]!;
-      const isTable = stage[0]!.writer.kind === "table";
-      if (isTable) this.writeTables(items, stage);
+      const tables = this.tableStages.get(stage[0]!);
+      if (tables) this.writeTables(items, tables);
       else this.sendRecords(items, stage[0]!);
       if (this.stopped) {
         const isLast = this.passed === stages.length - 1 && files.length === 0;
-        return isLast && !isTable ? items.findIndex((item) => item.problem) : 0;
+        return isLast && !tables ? items.findIndex((item) => item.problem) : 0;
       }
       this.passed++;
       if (stage[0]!.response && !this.mapLate(items, stage[0]!)) return 0;
@@ -301,58 +316,36 @@ export class Delivery {
     else item.incomplete = { target: outlet.name, problem: problemOf(error, `targets.${outlet.name}`, item.line) };
   }
 
-  /** Writes the items in one transaction or, if that is rejected, each half of them. */
-  private writeTables(items: Item[], stage: Outlet[]): void {
-    const failure = this.transact(items, stage, true);
+  /** Writes the items that the tables accept, in one transaction if possible, and rejects the others. */
+  private writeTables(items: Item[], stage: TableStage): void {
+    const failure = stage.write(items, (parts) => { this.markWritten(items, stage, parts); });
     if (failure === undefined) return;
     if (items.length === 1) {
       this.reject(items[0]!, failure.outlet, failure.error);
     } else if (this.options.strict) {
-      this.rejectFirst(items, stage, failure.error);
-    } else {
+      const [item, { outlet, error }] = stage.firstRejected(items, failure);
+      this.reject(item, outlet, error);
+    } else if (!this.writeAccepted(items, stage, failure)) {
       this.writeTables(items.slice(0, items.length >> 1), stage);
       this.writeTables(items.slice(items.length >> 1), stage);
     }
   }
 
-  /** Finds the first rejected item by bisection, and commits nothing. */
-  private rejectFirst(items: Item[], stage: Outlet[], cause: Invalid): void {
-    let failure = this.transact(items, stage, false);
-    if (failure === undefined) throw cause; // only the commit fails, as with a deferred constraint
-    let [valid, invalid] = [0, items.length];
-    while (invalid - valid > 1) {
-      const middle = (valid + invalid) >> 1;
-      const found = this.transact(items.slice(0, middle), stage, false);
-      if (found) [failure, invalid] = [found, middle];
-      else valid = middle;
-    }
-    this.reject(items[valid]!, failure.outlet, failure.error);
+  /** Returns false if nothing was written, because only separate transactions can tell which items are rejected. */
+  private writeAccepted(items: Item[], stage: TableStage, failure: Failure): boolean {
+    const rejected = stage.writeAccepted(items, failure);
+    if (rejected === undefined) return false;
+    for (const [item, { outlet, error }] of rejected) this.reject(item, outlet, error);
+    const accepted = items.filter((item) => !rejected.has(item));
+    this.markWritten(accepted, stage, stage.partsOf(accepted));
+    return true;
   }
 
-  private transact(items: Item[], stage: Outlet[], commit: boolean): { outlet: Outlet; error: Invalid } | undefined {
-    const parts = stage.map((outlet) => ({ outlet, writer: outlet.writer as TableWriter, ...dueFor(outlet, items) })).filter(({ ids }) => ids.length > 0);
-    if (parts.length === 0) return undefined;
-    for (const { outlet, writer } of parts) {
-      if (!outlet.prepared) writer.prepare?.(this.run);
-      outlet.prepared = true;
-    }
-    this.progress.flush();
-    const rollback = commit ? undefined : new Error("rollback");
-    let current = parts[0]!;
-    try {
-      atomically(this.run, current.writer.connection, (tx) => {
-        for (current of parts) current.writer.write(tx, current.results);
-        if (rollback) throw rollback;
-      });
-    } catch (error) {
-      if (rollback && error === rollback) return undefined;
-      const reason = error instanceof Invalid ? error.message : current.writer.rejection(error);
-      if (reason === undefined) throw error;
-      return { outlet: current.outlet, error: new Invalid(reason) };
-    }
+  private markWritten(items: Item[], stage: TableStage, parts: Part[]): void {
+    if (parts.length === 0) return;
     for (const { outlet } of parts) this.options.writeLog.add(outlet, outlet.index, items);
     // A rollback of the query undoes these rows, and its commit ends the run.
-    if (inQueryTransaction(this.run, current.writer.connection)) return undefined;
+    if (inQueryTransaction(this.run, stage.connection)) return;
     for (const { outlet, ids, resultIDs } of parts) {
       if (this.earlyMarks) outlet.identity.state = { ...outlet.identity.state, ordered: true };
       this.progress.mark(outlet.identity, ids, resultIDs, this.options.resend?.input);
@@ -360,7 +353,6 @@ export class Delivery {
     }
     this.once ||= parts.some(({ outlet }) => outlet.keyOf === undefined);
     // The mark of a message's only delivery is stored when the run ends.
-    if (items.length > 1 || stage.length < this.outlets.length) this.progress.flush();
-    return undefined;
+    if (items.length > 1 || stage.outlets.length < this.outlets.length) this.progress.flush();
   }
 }

@@ -65,6 +65,8 @@ export interface Begun {
   confidential?: boolean;
   /** The operations of the step `changed` are available. */
   remembers?: boolean;
+  /** A statement can run in the background. */
+  background?: boolean;
   /** An earlier attempt has stored marks. */
   resumed: boolean;
   /** As last committed. */

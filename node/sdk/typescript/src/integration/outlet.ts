@@ -22,7 +22,7 @@ export interface Outlet extends Target {
 }
 
 /** The IDs of records, their results, and the IDs of those. */
-interface Due {
+export interface Due {
   ids: string[];
   results: Data[];
   resultIDs: string[];

@@ -54,6 +54,18 @@ export class Pipeline {
     return this.meta;
   }
 
+  /** Runs work that may interrupt a step or a mapping, whose `meta` must not change. */
+  preservingMeta(work: () => void): void {
+    const { meta, file } = this;
+    this.meta = { ...meta };
+    try {
+      work();
+    } finally {
+      this.meta = meta;
+      this.file = file;
+    }
+  }
+
   itemsOf({ records, ids = this.run.records.identify("", records), lines, file, errors, changed }: Batch): Item[] {
     const items: Item[] = [];
     for (let i = 0, n = records.length; i < n; i++) {

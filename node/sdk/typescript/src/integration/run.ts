@@ -11,6 +11,7 @@ import { metaOf, shortID } from "./meta";
 import { checkEnd, isMirror, Mirror } from "./mirror";
 import { ledger, Records } from "./node";
 import { OutdatedRecords, overwrites, WriteLog } from "./outdated";
+import { Overlap } from "./overlap";
 import { Pipeline } from "./pipeline";
 import { previewOf } from "./preview";
 import { Progress } from "./progress";
@@ -19,6 +20,9 @@ import { originOf, Reopened } from "./reopened";
 import { RepeatedKeys } from "./repeated";
 import { digestOf, type Resend, resendConflict, type ResendState } from "./resend";
 import type { Batch, Counts, Data, Integration, RunInfo } from "./types";
+
+/** A smaller batch is a whole message, or the end of one. */
+const minOverlapped = 20;
 
 /** The records of a rejection. */
 function resentBatch(input: Data, line = 1): Batch {
@@ -60,7 +64,11 @@ class Attempt {
   private delivery!: Delivery;
   private pipeline!: Pipeline;
   private batches: Iterator<Batch> | undefined;
-  /** Read, but not yet accounted for. */
+  private readonly hasBackground: boolean;
+  private readonly overlap = new Overlap();
+  /** Read, but not yet passed to the targets. */
+  private ahead: Item[] = [];
+  /** Passed to the targets, but not yet accounted for. */
   private open: Item[] = [];
 
   constructor(info: RunInfo, integration: Integration, begun: Begun) {
@@ -75,6 +83,7 @@ class Attempt {
     this.writeLog = new WriteLog(begun, this.progress);
     this.outdated = begun.outdated && new OutdatedRecords(begun, integration, this.progress);
     this.mayRepeat = begun.open === true;
+    this.hasBackground = begun.background === true;
     this.repeatedKeys = new RepeatedKeys(info.records, integration.targets);
     this.scope = `${integration.name} ${begun.run}`;
   }
@@ -117,19 +126,15 @@ class Attempt {
     this.mirror?.open(info, (item) => pipeline.metaOf(item));
     this.batches = read()[Symbol.iterator]();
     let excluded = false;
-    for (let next = this.batches.next(); !next.done; next = this.batches.next()) {
-      const { changed = this.resend && integration.source.check?.(next.value.records), ...batch } = next.value;
-      this.open = pipeline.itemsOf(this.resend && changed ? { ...batch, changed } : batch);
-      if (changed) throw changed;
-      this.mirror?.noteRead(batch);
-      if (batch.end !== undefined) checkEnd(integration, batch, this.mirror);
-      account.count("skipped", batch.skipped ?? 0);
-      if (batch.excluded) excluded = true;
-      const items = pipeline.process(this.open);
-      // A resend is compared with its earlier deliveries as a whole, even if it has become several groups.
-      this.deliver(resend ? this.checkResent(items.concat(...pipeline.groups()), resend.state) : items);
+    try {
+      for (let next = this.batches.next(); !next.done; next = this.batches.next()) {
+        if (next.value.excluded) excluded = true;
+        this.processBatch(next.value, resend);
+      }
+      if (!resend) for (const items of pipeline.groups()) this.deliver(items);
+    } finally {
+      this.overlap.end(); // its error precedes one of the next batch
     }
-    if (!resend) for (const items of pipeline.groups()) this.deliver(items);
     account.requireValid();
     this.outdated?.requireNoneHeld();
     if (pipeline.read === 0 && !excluded && integration.onEmpty === "fail") throw new Invalid("the input has no records; check the system that sends it");
@@ -138,6 +143,22 @@ class Attempt {
     if (this.mirror) account.note("removed", this.mirror.removeAbsent(pipeline.comparison));
     if (this.mirror && pipeline.read > 0) this.writeLog.addMirrors(integration.targets);
     if (info.transaction) this.delivery.prepareCommit();
+  }
+
+  private processBatch(read: Batch, resend: Resend | undefined): void {
+    const { integration, pipeline } = this;
+    const { changed = this.resend && integration.source.check?.(read.records), ...batch } = read;
+    this.ahead = pipeline.itemsOf(this.resend && changed ? { ...batch, changed } : batch);
+    if (changed) throw changed;
+    this.mirror?.noteRead(batch);
+    if (batch.end !== undefined) checkEnd(integration, batch, this.mirror);
+    if (batch.skipped) {
+      this.overlap.settle(); // the counts of the previous batch must not include them
+      this.account.count("skipped", batch.skipped);
+    }
+    const items = pipeline.process(this.ahead);
+    // A resend is compared with its earlier deliveries as a whole, even if it has become several groups.
+    this.deliver(resend ? this.checkResent(items.concat(...pipeline.groups()), resend.state) : items);
   }
 
   private checkResent(items: Item[], state: ResendState): Item[] {
@@ -149,18 +170,31 @@ class Attempt {
   }
 
   private deliver(items: Item[]): void {
+    const repeated = this.repeatedKeys.find(items).length;
+    this.overlap.settle();
+    this.ahead = [];
     this.open = items;
     this.mirror?.observe(items);
-    this.account.note("repeated", this.repeatedKeys.find(items).length);
+    this.account.note("repeated", repeated);
     this.delivery.restore(items);
     this.outdated?.check(items);
-    this.pass(items);
+    if (this.mayOverlap(items) && this.delivery.start(items)) this.overlap.defer(() => { this.pipeline.preservingMeta(() => { this.pass(items); }); });
+    else this.pass(items);
+  }
+
+  /** Reports whether the next batch may be mapped while this one is written. The step `changed` depends on the outcome. */
+  private mayOverlap(items: Item[]): boolean {
+    return items.length >= minOverlapped && this.hasBackground && !this.resend && !this.pipeline.comparison && !this.endsRun(items);
+  }
+
+  private endsRun(items: Item[]): boolean {
+    return this.strict && invalidOf(items).length > 0;
   }
 
   /** Delivers a batch to the targets that do not wait for an undelivered file. */
   private pass(items: Item[]): void {
     this.open = items;
-    const passed = this.strict && invalidOf(items).length > 0 ? 0 : this.delivery.deliver(items);
+    const passed = this.endsRun(items) ? 0 : this.delivery.deliver(items);
     if (passed === items.length) this.pipeline.comparison?.settle(items);
     this.open = items.splice(passed);
     const finished = this.delivery.defer(items);
@@ -179,8 +213,10 @@ class Attempt {
     try {
       (this.pipeline as Pipeline | undefined)?.comparison?.abandon();
       this.writeLog.endBatch(true);
-      if (!isFinal) for (const item of this.open) delete item.problem; // the retry decides
-      account.abandon(this.open);
+      // A batch that was read during a failed write counts as unread.
+      const open = this.overlap.hasFailed ? this.open : this.open.concat(this.ahead.splice(0));
+      if (!isFinal) for (const item of open) delete item.problem; // the retry decides
+      account.abandon(open);
       account.settleCollected("unprocessed");
       this.abandonDeferred();
       if (isFinal) this.abandonUnread();
@@ -211,13 +247,17 @@ class Attempt {
   private abandonUnread(): void {
     if (!this.account.hasKeys || this.info.ctx.job !== null || this.batches === undefined) return;
     try {
-      for (let next = this.batches.next(); !next.done; next = this.batches.next()) {
-        this.account.commit();
-        this.account.abandon(this.pipeline.itemsOf({ records: next.value.records, ids: [] }));
-      }
+      this.pipeline.read -= this.ahead.length;
+      if (this.ahead.length > 0) this.abandonRecords(this.ahead.map(({ source }) => source));
+      for (let next = this.batches.next(); !next.done; next = this.batches.next()) this.abandonRecords(next.value.records);
     } catch {
       // The first error is the one to report.
     }
+  }
+
+  private abandonRecords(records: Data[]): void {
+    this.account.commit();
+    this.account.abandon(this.pipeline.itemsOf({ records, ids: [] }));
   }
 
   private rejectAgain(record: unknown): Commit {

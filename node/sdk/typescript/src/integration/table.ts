@@ -1,5 +1,6 @@
 import { hash, ServiceError, type SqlExecutor } from "@signalbox/sdk";
 import type { TableExecutor } from "../sql";
+import { deferrable } from "./background";
 import { Invalid } from "./errors";
 import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable } from "./node";
@@ -139,7 +140,7 @@ export function toTable(options: TableOptions): Writer {
     kind: "table",
     connection,
     table: options.table,
-    write: replaces ? replacingWriter(options) : rowWriter(options),
+    write: deferrable(replaces ? replacingWriter(options) : rowWriter(options)),
     rejection: (error) => rejection(driver, error),
   };
   if (driver === "postgres") writer.checkPreview = checkNoNul;

@@ -36,3 +36,34 @@ export function recoverably<T>(run: RunInfo, connection: string, read: (db: SqlE
   const db = executorOf(run, connection);
   return inQueryTransaction(run, connection) && run.transaction!.dialect === "postgres" ? withSavepoint(db, read) : read(db);
 }
+
+/** The database lacks savepoints, or has ended the transaction. */
+export class NoSavepoint extends Error {}
+
+/** Undoes the parts of a transaction that fail. It needs fewer statements than a savepoint of its own for each. */
+export class Savepoint {
+  private readonly tx: SqlExecutor;
+  private state: "none" | "current" | "outdated" = "none";
+
+  constructor(tx: SqlExecutor) {
+    this.tx = tx;
+  }
+
+  /** Runs work, and undoes it if it returns a failure. After an exception, the transaction must be rolled back. */
+  attempt<F>(work: () => F | undefined): F | undefined {
+    if (this.state === "outdated") this.exec("RELEASE SAVEPOINT");
+    if (this.state !== "current") this.exec("SAVEPOINT");
+    const failure = work();
+    if (failure !== undefined) this.exec("ROLLBACK TO SAVEPOINT");
+    this.state = failure === undefined ? "outdated" : "current";
+    return failure;
+  }
+
+  private exec(command: string): void {
+    try {
+      this.tx.exec(`${command} signalbox_range`);
+    } catch {
+      throw new NoSavepoint();
+    }
+  }
+}

@@ -132,7 +132,7 @@ export interface GroupStep {
   streamed?: boolean;
 }
 
-/** Writes the results of several records. After an Invalid, the transaction is rolled back and retried with fewer. */
+/** Writes the results of several records. After an Invalid, its changes are rolled back, and it is called again with fewer. */
 export interface TableWriter {
   kind: "table";
   connection: string;

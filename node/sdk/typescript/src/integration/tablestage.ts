@@ -1,0 +1,202 @@
+// Writes batches to the tables that share a transaction, and finds the records that they reject.
+import type { SqlExecutor } from "@signalbox/sdk";
+import { BackgroundTransaction, isDeferrable } from "./background";
+import { Invalid } from "./errors";
+import type { Item } from "./item";
+import { type Due, dueFor, type Outlet } from "./outlet";
+import type { Progress } from "./progress";
+import { detailsOf } from "./refusal";
+import { atomically, NoSavepoint, Savepoint } from "./transaction";
+import type { Data, RunInfo, TableWriter } from "./types";
+
+/** What one table has yet to receive of some items. */
+export interface Part extends Due {
+  outlet: Outlet;
+  writer: TableWriter;
+}
+
+/** A write that was rejected because of its values. */
+export interface Failure {
+  outlet: Outlet;
+  error: Invalid;
+  /** The result at the index that the database has reported. It is a guess, because a writer can use several statements. */
+  suspect: Data;
+  /** Only the commit has failed, as with a deferred constraint. */
+  atCommit: boolean;
+}
+
+/** The number of items in the first write after a rejected one. It doubles, so a further rejection undoes few rows. */
+const restartSize = 32;
+
+/** Throws the error unless the values have caused it. */
+function failureOf({ outlet, writer, results }: Part, error: unknown, atCommit = false): Failure {
+  const reason = error instanceof Invalid ? error.message : writer.rejection(error);
+  if (reason === undefined) throw error;
+  return { outlet, error: new Invalid(reason), suspect: results[detailsOf(error).row], atCommit };
+}
+
+/** Returns the index of the item that has the suspect result, or -1. */
+function suspectIn(items: Item[], { outlet, suspect }: Failure): number {
+  return suspect === undefined ? -1 : items.findIndex((item) => item.results?.[outlet.index]?.includes(suspect));
+}
+
+function writeParts(tx: SqlExecutor, parts: Part[]): Failure | undefined {
+  for (const part of parts) {
+    try {
+      part.writer.write(tx, part.results);
+    } catch (error) {
+      return failureOf(part, error);
+    }
+  }
+  return undefined;
+}
+
+export class TableStage {
+  readonly outlets: Outlet[];
+  readonly connection: string;
+
+  private readonly run: RunInfo;
+  private readonly progress: Progress;
+  /** The transaction of `start`. `finish` ends it, unless it has failed already. */
+  private started: { parts: Part[]; finish: () => Failure | undefined } | undefined;
+  private hasSavepoints = true;
+
+  constructor(run: RunInfo, progress: Progress, outlets: Outlet[]) {
+    this.run = run;
+    this.progress = progress;
+    this.outlets = outlets;
+    this.connection = (outlets[0]!.writer as TableWriter).connection;
+  }
+
+  partsOf(items: Item[]): Part[] {
+    return this.outlets.map((outlet) => ({ outlet, writer: outlet.writer as TableWriter, ...dueFor(outlet, items) })).filter(({ ids }) => ids.length > 0);
+  }
+
+  /** Starts the transaction that the next `write` ends, and returns whether a statement is running in the background. */
+  start(items: Item[]): boolean {
+    if (!this.outlets.every(({ writer }) => isDeferrable((writer as TableWriter).write))) return false;
+    const parts = this.partsOf(items);
+    const last = parts.at(-1);
+    if (last === undefined) return false;
+    this.prepare(parts);
+    const transaction = new BackgroundTransaction(this.connection);
+    const attempt = (part: Part, work: () => void): Failure | undefined => {
+      try {
+        work();
+        return undefined;
+      } catch (error) {
+        transaction.rollback();
+        return failureOf(part, error);
+      }
+    };
+    const commit = (): Failure | undefined => {
+      try {
+        transaction.commit();
+        return undefined;
+      } catch (error) {
+        return failureOf(last, error, true);
+      }
+    };
+    let failure: Failure | undefined;
+    for (const part of parts) failure ??= attempt(part, () => { transaction.write((tx) => { part.writer.write(tx, part.results); }, part === last); });
+    this.started = { parts, finish: () => failure ?? attempt(last, () => { transaction.wait(); }) ?? commit() };
+    return transaction.isRunning;
+  }
+
+  /** Writes all items or none. `onCommit` gets what each table has received. */
+  write(items: Item[], onCommit: (parts: Part[]) => void): Failure | undefined {
+    const { started } = this;
+    this.started = undefined;
+    const parts = started?.parts ?? this.partsOf(items);
+    const failure = started ? started.finish() : this.transact(parts, true);
+    if (failure === undefined) onCommit(parts);
+    return failure;
+  }
+
+  /** Finds the first rejected item of a failed write by bisection, and commits nothing. */
+  firstRejected(items: Item[], cause: Failure): [Item, Failure] {
+    let failure = this.transact(this.partsOf(items), false);
+    if (failure === undefined) throw cause.error; // only the commit fails
+    let [valid, invalid] = [0, items.length];
+    while (invalid - valid > 1) {
+      const middle = (valid + invalid) >> 1;
+      const found = this.transact(this.partsOf(items.slice(0, middle)), false);
+      if (found) [failure, invalid] = [found, middle];
+      else valid = middle;
+    }
+    return [items[valid]!, failure];
+  }
+
+  /**
+   * Repeats a failed write in one transaction, and returns the items that it has omitted. It writes nothing and returns
+   * undefined if the commit is rejected, or if the database cannot undo a part of the transaction.
+   */
+  writeAccepted(items: Item[], failure: Failure): Map<Item, Failure> | undefined {
+    if (failure.atCommit || !this.hasSavepoints) return undefined;
+    let rejected: Map<Item, Failure> | undefined;
+    try {
+      atomically(this.run, this.connection, (tx) => { rejected = this.writeInRanges(tx, items, failure); });
+      return rejected;
+    } catch (error) {
+      if (error instanceof NoSavepoint) this.hasSavepoints = false;
+      else if (rejected === undefined || (this.outlets.at(-1)!.writer as TableWriter).rejection(error) === undefined) throw error;
+      return undefined;
+    }
+  }
+
+  /** An item is rejected only if it fails alone, after all accepted ones before it. A wrong suspect therefore only costs time. */
+  private writeInRanges(tx: SqlExecutor, items: Item[], first: Failure): Map<Item, Failure> {
+    const rejected = new Map<Item, Failure>();
+    const savepoint = new Savepoint(tx);
+    let suspect = suspectIn(items, first);
+    let failedTo = items.length; // the end of the last range that has failed
+    let size = restartSize;
+    const endOfRange = (from: number): number => {
+      if (from <= suspect) return Math.max(suspect, from + 1);
+      return from < failedTo ? (from + failedTo + 1) >> 1 : from + size;
+    };
+    for (let from = 0; from < items.length;) {
+      const range = items.slice(from, endOfRange(from));
+      const parts = this.partsOf(range);
+      const failure = parts.length === 0 ? undefined : savepoint.attempt(() => writeParts(tx, parts));
+      if (failure === undefined) {
+        if (from >= failedTo) size *= 2;
+        from += range.length;
+      } else if (range.length === 1) {
+        rejected.set(range[0]!, failure);
+        from++;
+        [suspect, failedTo, size] = [-1, from, restartSize];
+      } else {
+        suspect = from + suspectIn(range, failure);
+        failedTo = from + range.length;
+      }
+    }
+    return rejected;
+  }
+
+  private prepare(parts: Part[]): void {
+    for (const { outlet, writer } of parts) {
+      if (!outlet.prepared) writer.prepare?.(this.run);
+      outlet.prepared = true;
+    }
+    this.progress.flush();
+  }
+
+  private transact(parts: Part[], commit: boolean): Failure | undefined {
+    if (parts.length === 0) return undefined;
+    this.prepare(parts);
+    const rollback = commit ? undefined : new Error("rollback");
+    let current = parts[0]!;
+    let isWritten = false;
+    try {
+      atomically(this.run, this.connection, (tx) => {
+        for (current of parts) current.writer.write(tx, current.results);
+        if (rollback) throw rollback;
+        isWritten = true;
+      });
+      return undefined;
+    } catch (error) {
+      return rollback && error === rollback ? undefined : failureOf(current, error, isWritten);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package integration_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+)
+
+// checkedFile returns rows whose qty is negative for every nth, if n is not 0.
+func checkedFile(rows, n int) string {
+	var file strings.Builder
+	file.WriteString("sku,qty\n")
+	for sku := 1; sku <= rows; sku++ {
+		qty := 1
+		if n > 0 && sku%n == n/2 {
+			qty = -1
+		}
+		fmt.Fprintf(&file, "%d,%d\n", sku, qty)
+	}
+	return file.String()
+}
+
+func (s *site) deployChecked(db database, mode string) {
+	s.t.Helper()
+	s.deploy("mirror", "name: mirror", "name: checked", "mirrored", "checked", "sqlite", db.driver, "mode: mirror, key: [sku]", mode)
+}
+
+const createChecked = "CREATE TABLE checked (sku integer PRIMARY KEY, qty integer, CONSTRAINT positive CHECK (qty > 0))"
+
+// rejectRows inserts three batches, so a repeated row would violate the key.
+func rejectRows(s *site, db database) {
+	s.exec(db, createChecked)
+	s.deployChecked(db, "mode: insert")
+	s.drop("1.csv", checkedFile(2100, 100)+"1,1\n2101,0\n")
+	s.done(2079, 0, 23)
+	s.rejected(1051, "positive")
+	s.hasRows(db, "SELECT count(*), sum(qty) FROM checked WHERE sku % 100 <> 50", "2079,2079")
+	if db.driver == "mysql" {
+		return
+	}
+
+	// A deferred constraint fails only at the commit. SQLite's ON CONFLICT ROLLBACK ends the transaction.
+	qty := map[string]string{"postgres": "UNIQUE DEFERRABLE INITIALLY DEFERRED", "sqlite": "UNIQUE ON CONFLICT ROLLBACK"}[db.driver]
+	s.exec(db, "DROP TABLE checked", "CREATE TABLE checked (sku integer, qty integer CHECK (qty > 0) "+qty+")")
+	s.drop("2.csv", "sku,qty\n0,0\n"+numbered(30, "%d,%[1]d\n", "")+"31,7\n32,32\n")
+	s.done(31, 0, 2)
+	s.rejected(33, "qty")
+	s.hasRows(db, "SELECT count(*) FROM checked WHERE sku = qty", "31")
+}
+
+// TestRejectedRowCost measures what a violated CHECK adds to a load of 10,000 rows.
+func TestRejectedRowCost(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	const rows = 10_000
+	for _, driver := range []string{"postgres", "mysql", "sqlite"} {
+		t.Run(driver, func(t *testing.T) {
+			s := newSite(t)
+			db := s.useDatabase(driver)
+			s.exec(db, createChecked)
+			s.deployChecked(db, "mode: upsert, key: [sku]")
+			files := 0
+			load := func(n, rejected int) float64 {
+				s.exec(db, "DELETE FROM checked")
+				files++
+				s.drop(fmt.Sprint(files, ".csv"), checkedFile(rows, n))
+				s.done(int64(rows-rejected), 0, int64(rejected))
+				return s.last.Updated.Sub(s.last.Started).Seconds() * 1000
+			}
+			for _, c := range []struct {
+				rejected int
+				bound    float64
+			}{{100, 5}, {1000, 3}} {
+				valid, mixed := testkit.Medians(3, func() float64 { return load(0, 0) }, func() float64 { return load(rows/c.rejected, c.rejected) })
+				each := (mixed - valid) / float64(c.rejected)
+				testkit.Report(t, testkit.Measured(fmt.Sprintf("one of %d rejected rows", c.rejected), each, "ms").AtMost(c.bound).Target(2))
+			}
+		})
+	}
+}
