@@ -105,12 +105,13 @@ func targetOf(driver, mode string, columns []mappedColumn) target {
 // load writes a batch in a transaction, and describes the result or the error.
 func (r *rig) load(c *sdk.Ctx, w target, rows []params, combine bool) string {
 	id := r.field(c, "sql.begin", params{}, "transaction")
+	_, err := r.op(c, "sql.exec", params{"sql": "SAVEPOINT signalbox", "transaction": id}) // as in a query's transaction
+	r.ok(err)
 	args := params{"sql": w.sql, "rows": rows, "transaction": id}
 	if combine {
 		args["table"] = params{"name": r.table, "columns": w.columns, "key": w.key}
 	}
 	var result string
-	var err error
 	if r.db.driver == "sqlite" && !combine {
 		result, err = r.execEach(c, w, rows, id)
 	} else {
@@ -118,7 +119,10 @@ func (r *rig) load(c *sdk.Ctx, w target, rows []params, combine bool) string {
 	}
 	end := "sql.commit"
 	if e := service.AsError(err); e != nil {
-		end, result = "sql.rollback", fmt.Sprint("failed: ", e.Message, " ", e.Details)
+		result = fmt.Sprint("failed: ", e.Message, " ", e.Details)
+		if _, err := r.op(c, "sql.exec", params{"sql": "ROLLBACK TO SAVEPOINT signalbox", "transaction": id}); err != nil {
+			end, result = "sql.rollback", result+", which ended the transaction"
+		}
 	}
 	_, err = r.op(c, end, params{"transaction": id})
 	r.ok(err)
@@ -317,7 +321,7 @@ func tablesThatCombine(t *testing.T, db *database) {
 		plain      = "create table TBL (k integer primary key, v integer unique)"
 		partitions = "create table TBL (k integer primary key, v integer) partition by range (k); create table TBL_1 partition of TBL default"
 		trigger    = "create function TBL_f() returns trigger language plpgsql as 'begin return new;end'; create trigger t "
-		viewed     = "create table TBL_1 (k integer primary key, v integer); create view TBL as select * from TBL_1"
+		viewed     = "create table TBL_1 (k integer primary key, v integer); create view TBL as select "
 		tree       = "create table TBL (k integer primary key, v integer, foreign key (v) references TBL (k))"
 	)
 	for _, tc := range []struct {
@@ -331,12 +335,13 @@ func tablesThatCombine(t *testing.T, db *database) {
 		{"postgres", "referenced value", plain + "; create table TBL_1 (v integer references TBL (v))", "", 128},
 		{"postgres", "statement trigger", plain + "; " + trigger + "after insert on TBL execute function TBL_f()", "", 128},
 		{"postgres", "trigger of a partition", partitions + "; " + trigger + "before insert on TBL_1 for each row execute function TBL_f()", "", 128},
+		{"postgres", "view", viewed + "k, v, xmin, cmin from TBL_1", "", 128},
 		{"postgres", "rule", plain + "; create rule r as on delete to TBL do instead nothing", "", 128},
 		{"postgres", "row security", plain + "; alter table TBL enable row level security", "", 128},
 		{"postgres", "deferrable", "create table TBL (k integer primary key, v integer unique deferrable)", "", 128},
 		{"postgres", "default that queries", plain + "; create function TBL_f() returns bigint stable language sql as 'select count(*) from TBL'; " +
 			"alter table TBL add n bigint default TBL_f()", "", 128},
-		{"mysql", "view", viewed, "", 128},
+		{"mysql", "view", viewed + "* from TBL_1", "", 128},
 		{"mysql", "trigger", plain + "; create trigger TBL_t before insert on TBL for each row set new.v = new.v", "", 128},
 		{"mysql", "MyISAM", plain + " engine = MyISAM", "", 128},
 		{"mysql", "not strict", plain, `,"options":{"sql_mode":"NO_ENGINE_SUBSTITUTION"}`, 128},
@@ -427,6 +432,22 @@ func combinedDeadlock(t *testing.T, db *database) {
 	}
 }
 
+// postgresHiddenCatalog writes as a user who may not read the triggers.
+func postgresHiddenCatalog(t *testing.T, db *database) {
+	r := db.rig(t, "")
+	r.execAll("drop table TBL", "create table TBL (k integer primary key)", "grant all on TBL to public",
+		"create role loader login password '"+db.server.Password+"'", "revoke select on pg_trigger from public")
+	spec := strings.Replace(serverSpec("postgres", db.server, ""), `"username":"`+db.server.User, `"username":"loader`, 1)
+	r.Put(connectortest.Specs{"db": spec})
+	r.ok(r.call(func(c *sdk.Ctx) error {
+		result := r.load(c, targetOf("postgres", "insert", nil), numbered(1, 128), true)
+		if n := r.inserts(c); n != 128 {
+			t.Errorf("%s with %d statements, want 128", result, n)
+		}
+		return nil
+	}))
+}
+
 func TestCombinedRowsInSQLite(t *testing.T) {
 	t.Parallel()
 	combinedLikeSingle(t, &database{driver: "sqlite"})
@@ -446,6 +467,7 @@ func TestCombinedRows(t *testing.T) {
 			if driver == "mysql" {
 				return
 			}
+			t.Run("hidden catalog", func(t *testing.T) { postgresHiddenCatalog(t, db) })
 			t.Run("PgBouncer", func(t *testing.T) {
 				combiningPauses(t, &database{driver: driver, server: testservers.PgBouncer(t, db.server, "extra_float_digits")})
 			})

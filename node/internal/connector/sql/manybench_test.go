@@ -13,7 +13,7 @@ import (
 
 const (
 	pricesTable  = "create table if not exists prices (id bigint, sku text, name text, price numeric(10,2), day date)"
-	pricesInsert = "insert into prices (id, sku, name, price, day) values "
+	pricesInsert = "INSERT INTO prices (id, sku, name, price, day) VALUES "
 )
 
 // priceRows returns 1,000 rows of five columns, as values and as the arguments of sql.execMany.

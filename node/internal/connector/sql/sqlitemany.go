@@ -2,8 +2,8 @@ package sql
 
 import "context"
 
-// sqliteMany runs one prepared statement for all rows, without package sql. SQLite has no round
-// trips that combining the rows would save.
+// sqliteMany runs one prepared statement for all rows, without package sql. Statements with many
+// rows are no faster in SQLite.
 func sqliteMany(ctx context.Context, on execer, b bound, rows paramRows) (affected int64, err error) {
 	conn, ok := on.(sqliteConn)
 	if !ok {
