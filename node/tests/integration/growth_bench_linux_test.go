@@ -63,7 +63,7 @@ func TestLookupInLargeTable(t *testing.T) {
 			small, large := testkit.Medians(rounds, load(2000, "PRIMARY KEY"), load(150_000, "PRIMARY KEY"))
 			testkit.Report(t, testkit.Measured("CPU with 20,000 rows and no index", load(20_000, "")(), "s"))
 			ratio := testkit.Measured("CPU with 150,000 rows", large, "s").Against("2,000 rows", small)
-			if !testing.Short() {
+			if !testing.Short() && driver != "sqlite" { // the CPU of SQLite itself counts as the node's
 				ratio = ratio.AtMost(1.5)
 			}
 			testkit.Report(t, ratio)

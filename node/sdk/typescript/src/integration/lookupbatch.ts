@@ -50,8 +50,9 @@ export class BatchQuery {
       this.names = Object.keys(keys[0]!.params);
     }
     if (this.dialect === null) return;
-    const { maxKeys, excluded } = this.dialect;
-    const plain = keys.filter(({ params }) => isPlain(params, this.names, excluded));
+    const { maxKeys, excludes } = this.dialect;
+    let plain = keys;
+    for (const name of this.names) plain = withPlainValue(plain, name, excludes);
     for (let i = 0; i < plain.length && this.dialect !== null; i += maxKeys) this.resolveValid(plain.slice(i, i + maxKeys));
   }
 
@@ -127,11 +128,16 @@ export class BatchQuery {
   }
 }
 
-/** Reports whether each value is a number, a boolean, or a text that is neither empty nor excluded. */
-function isPlain(params: Data, names: string[], excluded: RegExp | undefined): boolean {
-  for (let i = 0; i < names.length; i++) {
-    const value: unknown = params[names[i]!];
-    if (typeof value === "string" ? value === "" || excluded?.test(value) : typeof value !== "boolean" && !Number.isFinite(value)) return false;
+/** Returns the keys whose value is a number, a boolean, or a text that is neither empty nor excluded. */
+function withPlainValue(keys: Key[], name: string, excludes: BatchDialect["excludes"]): Key[] {
+  const plain: Key[] = [];
+  const values: unknown[] = [];
+  for (let i = 0, n = keys.length; i < n; i++) {
+    const value: unknown = keys[i]!.params[name];
+    if (typeof value === "string" ? value === "" : typeof value !== "boolean" && !Number.isFinite(value)) continue;
+    plain.push(keys[i]!);
+    values.push(value);
   }
-  return true;
+  // One test for all values is much faster than one for each.
+  return excludes?.(values.join(" ")) ? plain.filter((_, i) => !excludes(String(values[i]))) : plain;
 }

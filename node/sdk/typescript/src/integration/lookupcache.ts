@@ -97,6 +97,17 @@ export class LookupCache {
 }
 
 function sizeOf(id: unknown, rows: Data[]): number {
-  const text = JSON.stringify([id, rows]);
-  return entrySize + text.length + fieldSize * text.split('":').length;
+  let size = entrySize + lengthOf(id);
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i];
+    if (typeof row === "object") for (const name in row) size += fieldSize + lengthOf(row[name]);
+    else size += lengthOf(row);
+  }
+  return size;
+}
+
+function lengthOf(value: unknown): number {
+  if (typeof value !== "object") return typeof value === "string" ? value.length : 0;
+  const text = JSON.stringify(value);
+  return text.length + fieldSize * text.split('":').length;
 }

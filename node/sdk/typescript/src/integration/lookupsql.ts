@@ -15,8 +15,8 @@ export const mysqlValue = (value: unknown): unknown => (typeof value === "number
 /** How one database looks up many keys. A key has a value for each of the names. */
 export interface BatchDialect {
   maxKeys: number;
-  /** Matches the texts that the statement would not pass on like a single parameter. */
-  excluded?: RegExp;
+  /** Reports whether the statement would not pass a text on like a single parameter. It also works on joined texts. */
+  excludes?: (text: string) => boolean;
   /** Matches the values for which only a single query shows that they have no match. */
   rounded?: RegExp;
   /** Returns the query and its parameters. If it has fewer rows than the limit, they are all the matches. */
@@ -29,6 +29,9 @@ export const columnsOf = ({ driver, columns = [] }: LookupTable, prefix = ""): s
 /** Rounds up to a power of two, so that few different statements are prepared. */
 export const padded = (count: number): number => 1 << (32 - Math.clz32(count - 1));
 
+/** The databases read JSON's escapes for these characters differently. The first test is only faster. */
+const hasControls = (text: string): boolean => JSON.stringify(text).length > text.length + 2 && /[\p{Cc}\p{Cs}]/u.test(text);
+
 /** The limit stops a key with very many rows. It also makes the database filter the table first, in one scan at most. */
 const matchesOf = (table: LookupTable, columns: string, filter: string, limit: number): string =>
   `(SELECT ${columns} FROM ${quoteTable(table)} WHERE ${filter} LIMIT ${limit}) AS m`;
@@ -36,8 +39,8 @@ const matchesOf = (table: LookupTable, columns: string, filter: string, limit: n
 /** Each parameter is an array, which gets its type from the first comparison with its column. */
 const postgres: BatchDialect = {
   maxKeys: 500,
-  // An array has other escapes than JSON, and the connector converts a single time with an offset or nanoseconds.
-  excluded: /[\p{Cc}\p{Cs}]|:\d\d(\.\d{7}|(\.\d+)?[+-]\d\d:\d\d$)/u,
+  // The connector converts a single time that has an offset or nanoseconds.
+  excludes: (text) => hasControls(text) || (text.includes(":") && /:\d\d(\.\d{7}|(\.\d+)?[+-]\d\d:\d\d)/.test(text)),
   statement(table, names, keys, limit) {
     const params: Data = {};
     for (const [i, name] of names.entries()) params[`k${i}`] = `{${JSON.stringify(keys.map((key) => key[name])).slice(1, -1)}}`;
@@ -56,7 +59,7 @@ const postgres: BatchDialect = {
 /** The keys are one JSON array. Like a parameter, the result of an expression has no affinity. */
 const sqlite: BatchDialect = {
   maxKeys: 500,
-  excluded: /[\p{Cc}\p{Cs}]/u,
+  excludes: hasControls,
   statement(table, names, keys, limit) {
     const isSingle = names.length === 1;
     const list = isSingle ? keys.map((key) => key[names[0]!]) : keys.map((key) => names.map((name) => key[name]));
