@@ -119,6 +119,7 @@ func (n *Node) openStores() {
 		Store:         n.durable,
 		Leases:        n.store,
 		Peers:         n.peers,
+		IDExpiries:    n.store.MessageIDExpiries,
 		Configuration: n.store,
 		Now:           n.clock.Now,
 		Log:           n.log,

@@ -53,7 +53,7 @@ func (q *Internal) Stored(p []odb.Publication) { q.m.wakeConsumers(p) }
 
 // Publish stores p in a shared transaction, and returns once it is durable.
 func (q *Internal) Publish(ctx context.Context, p odb.Publication) error {
-	_, err := q.m.writer.write(ctx, p)
+	_, err := q.m.writer.writeOne(ctx, p, false)
 	return err
 }
 

@@ -36,6 +36,9 @@ type Config struct {
 	Store  Store
 	Leases odb.Leases
 	Peers  *peer.Nodes // nil if there are no other nodes
+	// IDExpiries returns when the ODB forgets the ID of each publication, in microseconds, or 0 for an ID that
+	// it does not have. Without it, this node forwards no publications.
+	IDExpiries func(ctx context.Context, publications []odb.Publication) ([]int64, error)
 	// Now is the cluster's clock, for times that are stored or reported; nil means time.Now.
 	Now func() time.Time
 
@@ -55,6 +58,7 @@ type Config struct {
 	Poll        time.Duration // interval at which all queues' states are read; 0 means 1s
 	Idle        time.Duration // after which a consumer without work releases its lease; 0 means 5s
 	LeaseTTL    time.Duration // 0 means 8s
+	ForwardWait time.Duration // for another node to store a forwarded batch; 0 means 2s
 	OutageGrace time.Duration // how long the ODB may fail before that is reported; 0 means 15s
 	Log         *slog.Logger  // nil means slog.Default()
 }
@@ -67,8 +71,10 @@ type Manager struct {
 	cfg        Config
 	log        *slog.Logger
 	routes     atomic.Pointer[routingTable]
-	writer     *writer
+	writer     *writer // of this node's publishers
+	forwarder  *forwarder
 	hints      *wakeNotifier
+	holders    *holderCache
 	metrics    *metrics
 	repoll     chan struct{}
 	pulling    chan struct{} // one element per pull that holds messages in memory
@@ -111,15 +117,18 @@ func (t *publishTarget) add(c odb.Named[*odb.ChannelSpec]) *publishTarget {
 func New(cfg Config) *Manager {
 	cfg.Poll, cfg.Idle = cmp.Or(cfg.Poll, time.Second), cmp.Or(cfg.Idle, 5*time.Second)
 	cfg.LeaseTTL, cfg.OutageGrace = cmp.Or(cfg.LeaseTTL, 8*time.Second), cmp.Or(cfg.OutageGrace, 15*time.Second)
+	cfg.ForwardWait = cmp.Or(cfg.ForwardWait, 2*time.Second)
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
 	m := &Manager{
 		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "topics"), repoll: make(chan struct{}, 1),
-		hints: &wakeNotifier{peers: cfg.Peers, pending: map[string]map[string]bool{}}, metrics: newMetrics(),
+		holders: &holderCache{ttl: cfg.Idle, entries: map[holderKey]holding{}}, metrics: newMetrics(),
 		sources: map[string]*source{}, queues: map[string]*queueStats{}, pulling: make(chan struct{}, maxConcurrentPulls),
 	}
-	m.writer = newWriter(cfg.Store, m.wakeConsumers)
+	m.hints = &wakeNotifier{peers: cfg.Peers, onResponse: m.recordHolder, pending: map[string]map[string]bool{}}
+	m.forwarder = newForwarder(m)
+	m.writer = newWriter(m.forwarder.route, localBatchWait)
 	m.routes.Store(&routingTable{})
 	return m
 }
@@ -166,6 +175,7 @@ func (m *Manager) Run(ctx context.Context) error {
 // Close waits for pending writes and wake-up hints, and then stops all sources and waits for them to exit.
 func (m *Manager) Close() error {
 	m.writer.close()
+	m.forwarder.shared.close()
 	m.hints.close()
 	for _, s := range m.currentSources() {
 		s.stop()

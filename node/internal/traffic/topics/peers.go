@@ -19,18 +19,24 @@ const (
 	wakePath     = "/topics/wake"
 	consumesPath = "/topics/consumes"
 	resetPath    = "/topics/reset"
+	forwardPath  = "/topics/forward"
 	// minHintInterval is the minimum time between two wake-up hints to a node.
 	minHintInterval = 5 * time.Millisecond
 )
 
-// Handle registers the HTTP routes through which other nodes find a consumer, wake it or discard its prefetched
-// messages.
+// Handle registers the HTTP routes through which other nodes find a consumer, wake it, discard its prefetched
+// messages, or forward their publications.
 func (m *Manager) Handle(mux *http.ServeMux) {
-	mux.Handle("POST "+wakePath, peer.Take(func(_ context.Context, queues []string) (struct{}, error) {
+	mux.Handle("POST "+wakePath, peer.Take(func(_ context.Context, queues []string) (heldPartitions, error) {
+		held := heldPartitions{}
 		for _, queue := range queues {
 			m.wake(queue)
+			held[queue] = len(m.consumedPartitions(queue))
 		}
-		return struct{}{}, nil
+		return held, nil
+	}))
+	mux.Handle("POST "+forwardPath, peer.TakeUpTo(maxForwardedRequest, func(ctx context.Context, b forwardedBatch) (forwardReply, error) {
+		return m.forwarder.receive(ctx, b), nil
 	}))
 	mux.Handle("POST "+consumesPath, peer.Take(func(_ context.Context, sourceID string) (bool, error) {
 		return m.consumes(sourceID), nil
@@ -51,50 +57,67 @@ func (m *Manager) discardLocalReadAhead(queue string) {
 	}
 }
 
-// rank returns how many running nodes have priority over this node for consuming a queue. Priority is a hash
-// of the queue and node names, which spreads subscriptions across nodes without coordination.
+// rank returns how many running nodes have priority over this node for consuming a queue.
 func (m *Manager) rank(queue string) int {
-	if m.cfg.Peers == nil {
-		return 0
-	}
-	rank, own := 0, sha256.Sum256([]byte(queue+m.cfg.Node))
-	for _, v := range m.cfg.Peers.Views() {
-		if other := sha256.Sum256([]byte(queue + v.Name)); v.State == cluster.Up && bytes.Compare(other[:], own[:]) > 0 {
+	rank := 0
+	for _, v := range m.runningPeers() {
+		if outranks(queue, v.Name, m.cfg.Node) {
 			rank++
 		}
 	}
 	return rank
 }
 
+// outranks reports whether a node has priority over another one for a queue. Priority is a hash of the queue
+// and node names, which spreads subscriptions across nodes without coordination.
+func outranks(queue, node, other string) bool {
+	a, b := sha256.Sum256([]byte(queue+node)), sha256.Sum256([]byte(queue+other))
+	return bytes.Compare(a[:], b[:]) > 0
+}
+
+// runningPeers returns the other nodes that are up.
+func (m *Manager) runningPeers() (peers []member.View) {
+	if m.cfg.Peers == nil {
+		return nil
+	}
+	for _, v := range m.cfg.Peers.Views() {
+		if !v.Local && v.State == cluster.Up {
+			peers = append(peers, v)
+		}
+	}
+	return peers
+}
+
+// heldPartitions is the response to a wake-up hint: how many partitions of each queue the node consumes. That of
+// an older release is empty.
+type heldPartitions map[string]int
+
 // wakeNotifier sends wake-up hints, which tell the other nodes which queues have new messages. At most one
 // hint per node is in flight. A lost hint only delays the messages until the next poll.
 type wakeNotifier struct {
-	peers   *peer.Nodes
-	senders sync.WaitGroup
+	peers *peer.Nodes
+	// onResponse receives the response to each hint, which is empty if the request failed.
+	onResponse func(nodeID string, queues []string, held heldPartitions)
+	senders    sync.WaitGroup
 
 	mu      sync.Mutex
 	pending map[string]map[string]bool // queues by node ID; a node with an entry has a sender
 	closed  bool
 }
 
-// send schedules a hint about the given queues for every other node that is up. It does not wait for
-// delivery.
-func (n *wakeNotifier) send(queues map[string]bool) {
-	if n.peers == nil || len(queues) == 0 {
-		return
-	}
-	views := n.peers.Views()
+// send schedules a hint about a queue for the given nodes. It does not wait for delivery.
+func (n *wakeNotifier) send(queue string, to []member.View) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, v := range views {
-		if v.Local || v.State != cluster.Up || n.closed {
-			continue
-		}
+	if n.closed {
+		return
+	}
+	for _, v := range to {
 		if n.pending[v.ID] == nil {
 			n.pending[v.ID] = map[string]bool{}
 			n.senders.Go(func() { n.deliver(v) })
 		}
-		maps.Copy(n.pending[v.ID], queues)
+		n.pending[v.ID][queue] = true
 	}
 }
 
@@ -102,8 +125,10 @@ func (n *wakeNotifier) send(queues map[string]bool) {
 func (n *wakeNotifier) deliver(to member.View) {
 	for queues := n.next(to.ID); len(queues) > 0; queues = n.next(to.ID) {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-		_ = n.peers.Ask(ctx, to, wakePath, queues, nil) // best effort
+		var held heldPartitions
+		_ = n.peers.Ask(ctx, to, wakePath, queues, &held) // best effort
 		cancel()
+		n.onResponse(to.ID, queues, held)
 		time.Sleep(minHintInterval)
 	}
 }

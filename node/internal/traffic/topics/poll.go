@@ -22,8 +22,9 @@ const (
 
 // queueStats holds the last polled state of a queue, and recent samples for computing its rates.
 type queueStats struct {
-	state   odb.QueueState
-	samples []sample // within rateWindow, oldest first
+	state      odb.QueueState
+	samples    []sample // within rateWindow, oldest first
+	contention contention
 }
 
 // sample holds how many messages had been added to and removed from a queue at one time.
@@ -62,6 +63,7 @@ func (q *queueStats) rates(s odb.QueueState, now time.Time) (in, out float64) {
 func (m *Manager) poll(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, min(odbTimeout, m.cfg.OutageGrace))
 	defer cancel()
+	m.holders.prune()
 	started, routes, next := time.Now(), m.routes.Load(), m.cfg.Poll
 	list, err := m.cfg.Store.QueueStates(ctx)
 	states := m.recordPoll(list, err, routes, started)
@@ -102,6 +104,7 @@ func (m *Manager) recordPoll(list []odb.QueueState, err error, routes *routingTa
 			m.queues[queue] = &queueStats{}
 		}
 		m.queues[queue].add(s, now)
+		m.queues[queue].contention.observe(s.Published, now, m.cfg.Poll/2)
 	}
 	return states
 }

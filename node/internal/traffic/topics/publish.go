@@ -179,10 +179,10 @@ func (m *Manager) HasDelivery(ctx context.Context, channelID, id string) (bool, 
 		return false, err
 	}
 	// The ODB cannot look up an ID, but it reports a duplicate before it rejects a message that does not fit.
-	outcome, err := m.writer.write(ctx, odb.Publication{
+	outcome, err := m.writer.writeOne(ctx, odb.Publication{
 		Topic: asyncChannelTopicPrefix + channelID, ID: id, Remember: time.Second,
 		Queues: []odb.QueueLimit{{Queue: channelID, MaxBytes: 1}}, Body: []byte("probe"),
-	})
+	}, false)
 	return outcome.Duplicate, err
 }
 
@@ -214,7 +214,7 @@ func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, b
 	if p.Body, err = encode(h, body); err != nil {
 		return api.Published{}, service.AsError(err)
 	}
-	outcome, err := m.writer.write(ctx, p)
+	outcome, err := m.writer.writeOne(ctx, p, m.forwarder.accepts(ctx, p, target.dedupWindow))
 	if err != nil {
 		m.recordDiskShortage(service.AsError(err).Cause, len(p.Body)*len(p.Queues))
 		return api.Published{}, err

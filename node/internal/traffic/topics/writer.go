@@ -22,17 +22,25 @@ const (
 // maxWaitingBytes bounds the bytes of the messages that wait for a transaction.
 const maxWaitingBytes = 32 << 20
 
-// maxBatchWait is the longest time that a transaction is delayed to collect more publications.
-const maxBatchWait = 5 * time.Millisecond
+// localBatchWait returns how long a batch is delayed at most to collect more publications of this node, if the
+// previous batch took the given time.
+func localBatchWait(previous time.Duration) time.Duration {
+	return min(previous/4, 5*time.Millisecond)
+}
 
-// writer implements group commit for publications. One transaction runs at a time, and the publications that
-// arrive meanwhile form the next transaction, so a lone publisher never waits.
+// sharedBatchWait is like [localBatchWait] for the batches of all nodes, which need a round trip to arrive.
+func sharedBatchWait(previous time.Duration) time.Duration {
+	return min(max(previous, 5*time.Millisecond), 25*time.Millisecond)
+}
+
+// writer implements group commit for publications. One batch is written at a time, and the requests that
+// arrive meanwhile form the next batch, so a lone publisher never waits.
 type writer struct {
-	store    odb.Queues
-	onCommit func([]odb.Publication) // receives the publications that a transaction has stored
-	memory   *semaphore.Weighted
-	flusher  sync.WaitGroup
-	added    chan struct{} // waiting has grown
+	split   func(batch []*writeRequest) []batchPart
+	maxWait func(previous time.Duration) time.Duration
+	memory  *semaphore.Weighted
+	flusher sync.WaitGroup
+	added   chan struct{} // waiting has grown
 
 	mu       sync.Mutex
 	waiting  []*writeRequest
@@ -40,40 +48,62 @@ type writer struct {
 	closed   bool
 }
 
-// writeRequest is a publication that waits for its transaction, and receives the result.
+// writeRequest holds publications that wait to be stored in the same transaction, and receives the result. A
+// publisher's request has one publication, and that of another node a whole batch.
 type writeRequest struct {
-	publication odb.Publication
-	done        chan struct{}
-	outcome     odb.Enqueued
-	err         error
+	publications []odb.Publication
+	forwardable  bool      // another node may store it
+	expires      time.Time // of another node's batch, by the cluster's clock
+
+	done     chan struct{}
+	outcomes []odb.Enqueued // one per publication, unless err is set
+	err      error          // a [*service.Error], or errDeclined
 }
 
-func newWriter(store odb.Queues, onCommit func([]odb.Publication)) *writer {
-	return &writer{store: store, onCommit: onCommit, added: make(chan struct{}, 1), memory: semaphore.NewWeighted(maxWaitingBytes)}
+// batchPart holds the requests of a batch that have the same destination.
+type batchPart struct {
+	requests []*writeRequest
+	store    func([]*writeRequest) // sets the result of each request
 }
 
-// write stores p in a shared transaction and returns the outcome. The error is a [*service.Error].
-func (w *writer) write(ctx context.Context, p odb.Publication) (odb.Enqueued, error) {
+func newWriter(split func([]*writeRequest) []batchPart, maxWait func(time.Duration) time.Duration) *writer {
+	return &writer{split: split, maxWait: maxWait, added: make(chan struct{}, 1), memory: semaphore.NewWeighted(maxWaitingBytes)}
+}
+
+// writeOne is [writer.write] for a single publication.
+func (w *writer) writeOne(ctx context.Context, p odb.Publication, forwardable bool) (odb.Enqueued, error) {
+	outcomes, err := w.write(ctx, &writeRequest{publications: []odb.Publication{p}, forwardable: forwardable})
+	if err != nil {
+		return odb.Enqueued{}, err
+	}
+	return outcomes[0], nil
+}
+
+// write stores r in a shared transaction and returns the outcomes. The error is a [*service.Error].
+func (w *writer) write(ctx context.Context, r *writeRequest) ([]odb.Enqueued, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*odbTimeout)
 	defer cancel()
-	size := int64(len(p.Body))
+	var size int64
+	for _, p := range r.publications {
+		size += int64(len(p.Body))
+	}
 	if err := w.memory.Acquire(ctx, size); err != nil {
-		return odb.Enqueued{}, unavailableError(err)
+		return nil, unavailableError(err)
 	}
 	defer w.memory.Release(size)
-	r := &writeRequest{publication: p, done: make(chan struct{})}
-	if !w.add(r) { //nolint:contextcheck // the transaction is shared, so no single publisher may cancel it
-		return odb.Enqueued{}, unavailableError(errors.New("the node is stopping"))
+	r.done = make(chan struct{})
+	if !w.add(r) {
+		return nil, unavailableError(errors.New("the node is stopping"))
 	}
 	select {
 	case <-r.done:
-		return r.outcome, r.err
+		return r.outcomes, r.err
 	case <-ctx.Done():
 	}
 	if w.withdraw(r) {
-		return odb.Enqueued{}, unavailableError(ctx.Err())
+		return nil, unavailableError(ctx.Err())
 	}
-	return odb.Enqueued{}, outcomeUnknownError(ctx.Err())
+	return nil, outcomeUnknownError(ctx.Err())
 }
 
 // add queues r and starts the flush goroutine if necessary. It returns false if the writer is closed.
@@ -109,8 +139,10 @@ func (w *writer) next() []*writeRequest {
 	defer w.mu.Unlock()
 	n, rows, bytes := 0, 0, 0
 	for _, r := range w.waiting {
-		rows += len(r.publication.Queues)
-		bytes += len(r.publication.Queues) * len(r.publication.Body)
+		for _, p := range r.publications {
+			rows += len(p.Queues)
+			bytes += len(p.Queues) * len(p.Body)
+		}
 		if n > 0 && (rows > batchRows || bytes > batchBytes) {
 			break
 		}
@@ -126,12 +158,12 @@ func (w *writer) flush() {
 	for batch := w.next(); len(batch) > 0; batch = w.next() {
 		start := time.Now()
 		if queued := w.commit(batch); queued+len(batch) > 1 {
-			w.awaitBatch(queued+len(batch), min(time.Since(start)/4, maxBatchWait))
+			w.awaitBatch(queued+len(batch), w.maxWait(time.Since(start)))
 		}
 	}
 }
 
-// awaitBatch blocks until size publications are waiting, for at most timeout. Busy publishers publish
+// awaitBatch blocks until size requests are waiting, for at most timeout. Busy publishers publish
 // again right after a commit; without this wait, they would split into two alternating batches, at half
 // the throughput.
 func (w *writer) awaitBatch(size int, timeout time.Duration) {
@@ -152,28 +184,25 @@ func (w *writer) count() int {
 	return len(w.waiting)
 }
 
-// commit stores a batch in one transaction and passes each request its result. It returns how many
-// publications are waiting for the next transaction.
+// commit stores the parts of a batch concurrently, and passes each request its result. It returns how many
+// requests were waiting for the next batch before any publisher of this one could publish again.
 func (w *writer) commit(batch []*writeRequest) (queued int) {
-	publications := make([]odb.Publication, len(batch))
-	for i, r := range batch {
-		publications[i] = r.publication
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), odbTimeout)
-	defer cancel()
-	outcomes, err := w.store.Enqueue(ctx, publications)
-	queued = w.count()
-	var stored []odb.Publication
-	for i, r := range batch {
-		if err != nil {
-			r.err = writeFailure(err)
-		} else if r.outcome = outcomes[i]; r.outcome == (odb.Enqueued{}) {
-			stored = append(stored, r.publication)
+	waiting := sync.OnceValue(w.count)
+	finish := func(part batchPart) {
+		part.store(part.requests)
+		waiting()
+		for _, r := range part.requests {
+			close(r.done)
 		}
-		close(r.done)
 	}
-	w.onCommit(stored)
-	return queued
+	parts := w.split(batch)
+	var others sync.WaitGroup
+	for _, part := range parts[1:] {
+		others.Go(func() { finish(part) })
+	}
+	finish(parts[0])
+	others.Wait()
+	return waiting()
 }
 
 func (w *writer) close() {
@@ -181,4 +210,42 @@ func (w *writer) close() {
 	w.closed = true
 	w.mu.Unlock()
 	w.flusher.Wait()
+}
+
+// storeLocally stores requests in one transaction of this node, and sets their results.
+func (m *Manager) storeLocally(requests []*writeRequest) {
+	publications := publicationsOf(requests)
+	ctx, cancel := context.WithTimeout(context.Background(), odbTimeout) // no single publisher may cancel it
+	defer cancel()
+	outcomes, err := m.cfg.Store.Enqueue(ctx, publications)
+	if err != nil {
+		for _, r := range requests {
+			r.err = writeFailure(err)
+		}
+		return
+	}
+	setOutcomes(requests, outcomes)
+	var stored []odb.Publication
+	for i, p := range publications {
+		if outcomes[i] == (odb.Enqueued{}) {
+			stored = append(stored, p)
+		}
+	}
+	m.wakeConsumers(stored)
+}
+
+func publicationsOf(requests []*writeRequest) []odb.Publication {
+	publications := make([]odb.Publication, 0, len(requests))
+	for _, r := range requests {
+		publications = append(publications, r.publications...)
+	}
+	return publications
+}
+
+// setOutcomes distributes outcomes, which are in the order of [publicationsOf].
+func setOutcomes(requests []*writeRequest, outcomes []odb.Enqueued) {
+	for _, r := range requests {
+		n := len(r.publications)
+		r.outcomes, outcomes = outcomes[:n], outcomes[n:]
+	}
 }

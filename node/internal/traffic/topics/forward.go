@@ -1,0 +1,210 @@
+package topics
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+	"unicode/utf8"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/odb"
+)
+
+const (
+	// maxForwardedBody is the size above which a message gains too little from sharing a transaction.
+	maxForwardedBody = 256 << 10
+	// maxForwardedRequest is enough for the JSON of a batch within [batchRows] and [batchBytes].
+	maxForwardedRequest = 4 << 20
+	// avoidWriterFor is how long a node that failed to store a batch receives no further ones.
+	avoidWriterFor = 30 * time.Second
+)
+
+// forwarder lets the publishers of many nodes share commits: while a topic's lock is contended, every node
+// passes its batches to the same node, the topic's writer.
+type forwarder struct {
+	m      *Manager
+	shared *writer // of the batches for which this node is the writer
+
+	mu      sync.Mutex
+	avoided map[string]writerFailure // by node ID
+}
+
+// writerFailure is the latest failure of a writer. It does not count against the node's next process.
+type writerFailure struct {
+	instance string
+	at       time.Time
+}
+
+func newForwarder(m *Manager) *forwarder {
+	f := &forwarder{m: m, avoided: map[string]writerFailure{}}
+	f.shared = newWriter(f.admit, sharedBatchWait)
+	return f
+}
+
+// accepts reports whether a publication may be forwarded. window is its topic's deduplication window.
+func (f *forwarder) accepts(ctx context.Context, p odb.Publication, window time.Duration) bool {
+	cfg := &f.m.cfg
+	if cfg.Peers == nil || cfg.IDExpiries == nil {
+		return false
+	}
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < 3*cfg.ForwardWait {
+		return false // the publisher could not wait for a repetition
+	}
+	if f.m.isDueSoon(p.Delay) {
+		return false // this node must poll in time, because the writer may not consume the queue
+	}
+	repeatable := window >= repeatWindow && utf8.ValidString(p.ID) // JSON would alter other IDs
+	return repeatable && len(p.Body) <= maxForwardedBody
+}
+
+// route divides a batch of this node's publishers by the node that stores them.
+func (f *forwarder) route(batch []*writeRequest) (parts []batchPart) {
+	candidates := sync.OnceValue(f.candidates)
+	writers := map[string]*member.View{} // by queue
+	requests := map[*member.View][]*writeRequest{}
+	for _, r := range batch {
+		var to *member.View
+		if f.m.submit(r) {
+			queue := r.publications[0].Queues[0].Queue
+			if writers[queue] == nil {
+				writers[queue] = highestRanked(candidates(), queue)
+			}
+			to = writers[queue]
+		}
+		requests[to] = append(requests[to], r)
+	}
+	for to, own := range requests {
+		part := batchPart{own, f.m.storeLocally}
+		if to != nil {
+			part.store = func(requests []*writeRequest) { f.forward(*to, requests) }
+		}
+		parts = append(parts, part)
+	}
+	return parts
+}
+
+// candidates returns the nodes that can be writers. That excludes drained and stopping nodes.
+func (f *forwarder) candidates() (nodes []*member.View) {
+	views := f.m.cfg.Peers.Views()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for i := range views {
+		v := &views[i]
+		serves := v.State == cluster.Up && v.Meta.Ready && v.Meta.ODB && v.HasRole("server")
+		failure := f.avoided[v.ID]
+		failed := failure.instance == v.Instance && time.Since(failure.at) < avoidWriterFor
+		if serves && !failed {
+			nodes = append(nodes, v)
+		}
+	}
+	return nodes
+}
+
+// highestRanked returns the node that is also preferred as the queue's consumer, or nil if there is none.
+func highestRanked(nodes []*member.View, queue string) (best *member.View) {
+	for _, v := range nodes {
+		if best == nil || outranks(queue, v.Name, best.Name) {
+			best = v
+		}
+	}
+	return best
+}
+
+// forward has a writer store requests, and sets their results. If the writer fails, this node stores them.
+func (f *forwarder) forward(to member.View, requests []*writeRequest) {
+	batch := newForwardedBatch(requests, f.m.cfg.Now())
+	reply, err := f.send(to, batch)
+	switch reply.Result {
+	case resultCommitted:
+		setOutcomes(requests, reply.Outcomes)
+	case resultDeclined:
+		f.m.storeLocally(requests)
+	case resultFailed:
+		f.avoid(to, reply.Result, err)
+		f.m.storeLocally(requests)
+	default:
+		f.avoid(to, reply.Result, err)
+		f.repeat(batch, requests)
+	}
+}
+
+// send passes a batch to its writer, which may be this node. The reply is valid even with an error.
+func (f *forwarder) send(to member.View, batch forwardedBatch) (reply forwardReply, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), f.m.cfg.ForwardWait)
+	defer cancel()
+	if to.Local {
+		return f.receive(ctx, batch), nil
+	}
+	err = f.m.cfg.Peers.Ask(ctx, to, forwardPath, batch, &reply)
+	switch {
+	case wasNotReceived(err):
+		return forwardReply{Result: resultFailed}, err
+	case err != nil || reply.Result == resultCommitted && len(reply.Outcomes) != len(batch.Publications):
+		return forwardReply{Result: resultUnknown}, err
+	}
+	return reply, nil
+}
+
+// wasNotReceived reports whether a request failed because there was no connection, or because the node's
+// release lacks the route.
+func wasNotReceived(err error) bool {
+	if refusal, ok := errors.AsType[*peer.Refusal](err); ok {
+		return refusal.Status == http.StatusNotFound
+	}
+	failure, ok := errors.AsType[*net.OpError](err)
+	return ok && failure.Op == "dial"
+}
+
+func (f *forwarder) avoid(node member.View, result forwardResult, err error) {
+	f.m.log.Debug("cannot forward messages; storing them from this node", "writer", node.Name, "result", result, "error", err)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.avoided[node.ID] = writerFailure{node.Instance, time.Now()}
+}
+
+// repeat stores a batch that its writer may have committed or may still commit, and sets the results of its
+// requests. The IDs ensure that only the first of the two transactions stores a message.
+func (f *forwarder) repeat(batch forwardedBatch, requests []*writeRequest) {
+	again := &writeRequest{publications: batch.Publications}
+	f.m.storeLocally([]*writeRequest{again})
+	if again.err != nil {
+		for _, r := range requests {
+			r.err = outcomeUnknownError(again.err)
+		}
+		return
+	}
+	setOutcomes(requests, again.outcomes)
+	if committed := again.outcomes[len(requests)].Duplicate; committed { // the receipt
+		f.restoreOutcomes(batch, requests)
+		return
+	}
+	for _, r := range requests {
+		if r.outcomes[0].Full != "" {
+			r.err = outcomeUnknownError(errors.New("the backlog is full, but another node may still store the message"))
+		}
+	}
+}
+
+// restoreOutcomes clears the duplicate flag of the messages that the writer stored before its reply was lost.
+// Their IDs were stored at the same instant as the receipt, and those of real duplicates were not.
+func (f *forwarder) restoreOutcomes(batch forwardedBatch, requests []*writeRequest) {
+	ctx, cancel := context.WithTimeout(context.Background(), f.m.cfg.ForwardWait)
+	defer cancel()
+	expiries, err := f.m.cfg.IDExpiries(ctx, batch.Publications)
+	if err != nil {
+		f.m.log.Warn("cannot read message IDs; new messages may be reported as duplicates", "error", err)
+	}
+	storedAt := func(i int) int64 { return expiries[i] - batch.Publications[i].Remember.Microseconds() }
+	for i, r := range requests {
+		generatedID := r.publications[0].ID == ""
+		if generatedID || err == nil && storedAt(i) == storedAt(len(requests)) {
+			r.outcomes[0].Duplicate = false
+		}
+	}
+	f.m.wakeConsumers(batch.Publications) // the writer may have failed before it did
+}

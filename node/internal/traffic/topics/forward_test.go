@@ -1,0 +1,302 @@
+package topics_test
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/odb"
+)
+
+// contend stores the message "first", and makes its queue appear contended to the nodes.
+func contend(nodes ...*clusterNode) {
+	nodes[0].publish("first")
+	for _, n := range nodes {
+		n.contended.Store(true)
+	}
+	for _, n := range nodes {
+		n.awaitPolls()
+		n.transactions.Store(0)
+	}
+}
+
+// forwarding returns a node whose publications to c go to the other one.
+func forwarding(t *testing.T, cfg topics.Config, c odb.Named[*odb.ChannelSpec]) (origin, writer *clusterNode) {
+	t.Helper()
+	if cfg.ForwardWait == 0 {
+		cfg.ForwardWait = time.Hour
+	}
+	nodes := newCluster(t, cfg, c, "origin", "writer")
+	nodes[0].drained.Store(true)
+	contend(nodes[0])
+	return nodes[0], nodes[1]
+}
+
+func (n *clusterNode) onForward(h http.HandlerFunc) { n.intercept.Store(&h) }
+
+func (n *clusterNode) onEnqueue(f func([]odb.Publication) ([]odb.Enqueued, error)) {
+	n.enqueue.Store(&f)
+}
+
+// loseReplies has the writer commit each batch, and then disconnect.
+func (n *clusterNode) loseReplies() {
+	n.onForward(func(_ http.ResponseWriter, r *http.Request) {
+		n.routes.ServeHTTP(httptest.NewRecorder(), r)
+		panic(http.ErrAbortHandler)
+	})
+}
+
+// freeze has the writer respond to no batch. thaw processes the first one.
+func (n *clusterNode) freeze() (thaw func()) {
+	bodies := make(chan []byte, 1)
+	n.onForward(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		bodies <- body
+		panic(http.ErrAbortHandler)
+	})
+	return func() {
+		n.routes.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, "/topics/forward", bytes.NewReader(<-bodies)))
+	}
+}
+
+func (n *clusterNode) wantPublished(id string, duplicate bool) string {
+	n.t.Helper()
+	out, err := n.Publish(n.t.Context(), "", "orders", api.Publish{ID: id, Key: "k"})
+	if err != nil || out.Duplicate != duplicate {
+		n.t.Fatalf("publishing %q returned %+v, %v; want duplicate=%v", id, out, err, duplicate)
+	}
+	return out.ID
+}
+
+// wantQueue checks that the subscription has exactly these messages.
+func (n *clusterNode) wantQueue(c odb.Named[*odb.ChannelSpec], ids ...string) {
+	n.t.Helper()
+	stored, err := n.db.ReadQueue(n.t.Context(), odb.QueueQuery{Queue: c.ID})
+	var got []string
+	for _, m := range stored {
+		got = append(got, topics.StoredDelivery(c, m).ID)
+	}
+	if err != nil || fmt.Sprint(got) != fmt.Sprint(ids) {
+		n.t.Errorf("the queue has %v, %v; want %v", got, err, ids)
+	}
+}
+
+func TestNodesShareOneWriter(t *testing.T) {
+	t.Parallel()
+	c := channel(t, "a", `"name":"orders"`)
+	nodes := newCluster(t, topics.Config{ForwardWait: time.Hour}, c, "a", "b", "c", "d")
+	contend(nodes...)
+	// publishAll returns the only node that writes.
+	publishAll := func(round string) (writer *clusterNode) {
+		var publishers sync.WaitGroup
+		for _, n := range nodes {
+			publishers.Go(func() {
+				if _, err := n.Publish(t.Context(), "", "orders", api.Publish{ID: round + n.name}); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		publishers.Wait()
+		for _, n := range nodes {
+			if n.transactions.Swap(0) == 0 {
+				continue
+			}
+			if writer != nil {
+				t.Fatalf("both %s and %s wrote", writer.name, n.name)
+			}
+			writer = n
+		}
+		return writer
+	}
+	first := publishAll("1")
+	first.drained.Store(true)
+	if publishAll("2") == first {
+		t.Error("a drained node is still the writer")
+	}
+	nodes[0].awaitDepths(9)
+}
+
+func TestForwardedOutcomes(t *testing.T) {
+	t.Parallel()
+	c := channel(t, "a", `"name":"orders"`)
+	origin, writer := forwarding(t, topics.Config{}, c)
+	origin.wantPublished("1", false)
+	origin.wantPublished("1", true)
+	generated := origin.wantPublished("", false)
+	origin.wantPublished(generated, false) // a generated ID is not deduplicated
+	origin.wantQueue(c, "first", "1", generated, generated)
+	writer.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) { return []odb.Enqueued{{Full: c.ID}, {}}, nil })
+	if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{}); codeOf(err) != topics.CodeFull {
+		t.Errorf("got %v, want %s", err, topics.CodeFull)
+	}
+	if n := origin.transactions.Load(); n > 0 {
+		t.Errorf("the origin ran %d transactions", n)
+	}
+}
+
+func TestNotForwarded(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		settings string
+		in       api.Publish
+		timeout  time.Duration
+	}{
+		"no deduplication": {settings: `,"deduplicate":"0s"`},
+		"short window":     {settings: `,"deduplicate":"1m"`, in: api.Publish{ID: "1"}},
+		"few messages fit": {settings: `,"max_messages":20000`},
+		"few bytes fit":    {settings: `,"max_bytes":"64MiB"`},
+		"large":            {in: api.Publish{Body: text(300 << 10)}},
+		"due soon":         {in: api.Publish{Delay: "1ms"}},
+		"short deadline":   {timeout: time.Hour},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			origin, writer := forwarding(t, topics.Config{}, channel(t, "a", `"name":"orders"`+tc.settings))
+			ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(tc.timeout, 24*time.Hour))
+			defer cancel()
+			if _, err := origin.Publish(ctx, "", "orders", tc.in); err != nil || writer.transactions.Load() > 0 {
+				t.Errorf("got %v, and %d transactions of the writer", err, writer.transactions.Load())
+			}
+		})
+	}
+}
+
+func TestLonePublisherWritesLocally(t *testing.T) {
+	t.Parallel()
+	nodes := newCluster(t, topics.Config{}, channel(t, "a", `"name":"orders"`), "origin", "writer")
+	origin, writer := nodes[0], nodes[1]
+	origin.drained.Store(true)
+	origin.awaitPolls()
+	for end := origin.polls.Load() + 5; origin.polls.Load() < end; {
+		origin.publish("")
+	}
+	if n := writer.transactions.Load(); n > 0 {
+		t.Errorf("the other node ran %d transactions", n)
+	}
+}
+
+var errAway = fmt.Errorf("publish: %w", &odb.Away{Err: errors.New("connection refused")})
+
+func TestWriterFails(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		fail      func(writer *clusterNode)
+		notStored bool // the origin knows that
+	}{
+		"dead":          {func(w *clusterNode) { w.unreachable.Store(true) }, true},
+		"older release": {func(w *clusterNode) { w.onForward(http.NotFound) }, true},
+		"stopping":      {func(w *clusterNode) { _ = w.Close() }, true},
+		"without ODB": {func(w *clusterNode) {
+			w.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) { return nil, errAway })
+		}, true},
+		"lost request": {func(w *clusterNode) { w.freeze() }, false},
+		"lost reply":   {(*clusterNode).loseReplies, false},
+		"unconfirmed commit": {func(w *clusterNode) {
+			w.onEnqueue(func(p []odb.Publication) ([]odb.Enqueued, error) {
+				_, err := w.db.Enqueue(w.t.Context(), p)
+				return nil, errors.Join(err, io.ErrUnexpectedEOF)
+			})
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := channel(t, "a", `"name":"orders"`)
+			start := func() *clusterNode {
+				origin, writer := forwarding(t, topics.Config{}, c)
+				tc.fail(writer)
+				return origin
+			}
+			origin := start()
+			origin.wantPublished("new", false)
+			origin.wantPublished("next", false)
+			origin.wantQueue(c, "first", "new", "next")
+
+			origin = start()
+			origin.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) { return nil, errAway })
+			want := map[bool]string{true: topics.CodeUnavailable, false: topics.CodeOutcomeUnknown}[tc.notStored]
+			if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{}); codeOf(err) != want {
+				t.Errorf("without an ODB, got %v, want %s", err, want)
+			}
+		})
+	}
+}
+
+func TestLostReplyRetainsTheOutcome(t *testing.T) {
+	t.Parallel()
+	c := channel(t, "a", `"name":"orders"`)
+	origin, writer := forwarding(t, topics.Config{}, c)
+	writer.loseReplies()
+	origin.wantPublished("first", true)
+	origin.wantQueue(c, "first")
+
+	origin, writer = forwarding(t, topics.Config{}, c)
+	writer.loseReplies()
+	origin.wantQueue(c, "first", origin.wantPublished("", false))
+	if writer.transactions.Load() != 1 {
+		t.Error("the message without an ID was not forwarded")
+	}
+}
+
+func TestForwardTimesOut(t *testing.T) {
+	t.Parallel()
+	c := channel(t, "a", `"name":"orders"`)
+	origin, writer := forwarding(t, topics.Config{ForwardWait: 50 * time.Millisecond}, c)
+	writer.onForward(func(http.ResponseWriter, *http.Request) { <-t.Context().Done() })
+	origin.wantPublished("1", false)
+	origin.wantQueue(c, "first", "1")
+}
+
+func TestLateCommitChangesNothing(t *testing.T) {
+	t.Parallel()
+	c := channel(t, "a", `"name":"orders"`)
+	for _, id := range []string{"1", ""} {
+		origin, writer := forwarding(t, topics.Config{}, c)
+		thaw := writer.freeze()
+		id = origin.wantPublished(id, false)
+		origin.wantPublished("2", false)
+		thaw()
+		if writer.transactions.Load() != 1 {
+			t.Error("the writer did not commit")
+		}
+		origin.wantQueue(c, "first", id, "2")
+	}
+}
+
+// The IDs of its repetition may have expired too.
+func TestExpiredBatchIsDeclined(t *testing.T) {
+	t.Parallel()
+	var frozenFor atomic.Int64
+	now := func() time.Time { return time.Now().Add(time.Duration(frozenFor.Load())) }
+	origin, writer := forwarding(t, topics.Config{Now: now}, channel(t, "a", `"name":"orders"`))
+	thaw := writer.freeze()
+	origin.publish("")
+	frozenFor.Store(int64(5 * time.Minute))
+	if thaw(); writer.transactions.Load() > 0 {
+		t.Error("the writer stored the batch")
+	}
+}
+
+// The publisher must not be told that a message was not stored if the writer can still store it.
+func TestFullQueueDuringRepetition(t *testing.T) {
+	t.Parallel()
+	c := channel(t, "a", `"name":"orders"`)
+	origin, writer := forwarding(t, topics.Config{}, c)
+	thaw := writer.freeze()
+	origin.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) { return []odb.Enqueued{{Full: c.ID}, {}}, nil })
+	if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "1"}); codeOf(err) != topics.CodeOutcomeUnknown {
+		t.Errorf("got %v, want %s", err, topics.CodeOutcomeUnknown)
+	}
+	thaw()
+	origin.wantQueue(c, "first", "1")
+}
