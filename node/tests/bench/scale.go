@@ -29,36 +29,43 @@ type postgresCluster struct {
 	server *testservers.Server
 	db     *sql.DB // for the server's statistics
 
-	retries atomic.Int64 // of publishers
+	retries              atomic.Int64 // of publishers
+	statementsPerMessage float64      // of a topic with one partition
 }
 
 // scale measures what a cluster of 3 and of 12 nodes costs. All processes share one host, so the
 // rates show the overhead of more nodes, not their additional capacity.
 func (b *bench) scale(ctx context.Context) error {
+	statements := map[int]float64{}
 	for _, nodes := range []int{3, 12} {
 		err := testservers.Outside(ctx, func(t testing.TB) error {
 			server := testservers.Postgres(t) //nolint:contextcheck // it uses the context of t
 			defaults := []string{"-c", "fsync=on", "-c", "full_page_writes=on", "-c", "shared_buffers=128MB", "-c", "autovacuum=on"}
-			server.Restart(defaults...) //nolint:contextcheck // as above
-			return b.measureScale(ctx, server, nodes)
+			server.Restart(append(defaults, "-c", "shared_preload_libraries=pg_stat_statements")...) //nolint:contextcheck // as above
+			c := &postgresCluster{bench: b, server: server}
+			err := c.measure(ctx, nodes)
+			statements[nodes] = c.statementsPerMessage
+			return err
 		})
 		if err != nil {
 			return fmt.Errorf("%d nodes: %w", nodes, err)
 		}
 	}
+	b.report(testkit.Measured("12 nodes on PostgreSQL: statements per topic message", statements[12], "").Against("3 nodes", statements[3]).AtMost(1.5))
 	return nil
 }
 
-func (b *bench) measureScale(ctx context.Context, server *testservers.Server, nodes int) error {
-	db, err := sql.Open("pgx", server.DSN())
-	if err != nil {
+func (c *postgresCluster) measure(ctx context.Context, nodes int) (err error) {
+	if c.db, err = sql.Open("pgx", c.server.DSN()); err != nil {
 		return err
 	}
-	defer func() { _ = db.Close() }()
+	defer func() { _ = c.db.Close() }()
+	if _, err := c.db.ExecContext(ctx, "CREATE EXTENSION pg_stat_statements"); err != nil {
+		return err
+	}
 	received := &deliveries{}
 	partner := httptest.NewServer(received)
 	defer partner.Close()
-	c := &postgresCluster{bench: b, server: server, db: db}
 	defer c.stopNodes()
 	if err := c.startNodes(ctx, nodes); err != nil {
 		return err
@@ -77,7 +84,7 @@ func (b *bench) measureScale(ctx context.Context, server *testservers.Server, no
 	if err != nil {
 		return err
 	}
-	b.report(c.measured("a change reaches all, p50", percentile(took, 50).Seconds(), "s").Under(1)) // the poll interval
+	c.report(c.measured("a change reaches all, p50", percentile(took, 50).Seconds(), "s").Under(1)) // the poll interval
 	if err := c.measureTopics(ctx, received); err != nil {
 		return err
 	}
@@ -85,7 +92,7 @@ func (b *bench) measureScale(ctx context.Context, server *testservers.Server, no
 	loaded, err := c.sample(ctx)
 	if err == nil {
 		const defaultPool = 8
-		b.report(c.measured("peak database connections", loaded.connections, "").AtMost(float64(defaultPool * nodes)))
+		c.report(c.measured("peak database connections", loaded.connections, "").AtMost(float64(defaultPool * nodes)))
 	}
 	return err
 }

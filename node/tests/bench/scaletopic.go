@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"net/http"
 	"sync"
@@ -58,49 +59,79 @@ func (c *postgresCluster) subscribe(ctx context.Context, partner string) (err er
 	return errors.Join(expired, err)
 }
 
+// topicMessages is large enough that the start of a run does not affect its result.
+var topicMessages = flag.Int("topic-messages", 20_000, "messages that the group scale publishes to each topic")
+
+// topicCost is the result of publishing and delivering messages.
+type topicCost struct {
+	rate       float64 // messages per second
+	statements float64 // per message, including the nodes' background work
+}
+
 func (c *postgresCluster) measureTopics(ctx context.Context, received *deliveries) error {
-	rates := map[string][]float64{}
-	for range 3 {
-		for _, topic := range []string{"single", "partitioned"} {
-			rate, err := c.topicRate(ctx, topic, received)
-			if err != nil {
-				return fmt.Errorf("topic %s: %w", topic, err)
-			}
-			rates[topic] = append(rates[topic], rate)
+	costs := map[string]topicCost{}
+	for _, topic := range []string{"single", "partitioned"} {
+		cost, err := c.topicCost(ctx, topic, received)
+		if err != nil {
+			return fmt.Errorf("topic %s: %w", topic, err)
 		}
+		costs[topic] = cost
 	}
-	c.report(c.measured("topic with a partition per node", median(rates["partitioned"]), "/s").Against("one partition", median(rates["single"])))
+	single, partitioned := costs["single"], costs["partitioned"]
+	c.statementsPerMessage = single.statements
+	c.report(c.measured("topic with a partition per node", partitioned.rate, "/s").Against("one partition", single.rate))
+	c.report(c.measured("statements per message with a partition per node", partitioned.statements, "").Against("one partition", single.statements))
 	c.report(c.measured("retries of publishers", float64(c.retries.Load()), ""))
 	c.report(c.measured("repeated deliveries", float64(received.repeated.Load()), ""))
 	return nil
 }
 
-// topicRate publishes on all nodes, and returns the messages per second until the partner has each of them.
-// It uses the admin API, because the balancer would move publishers between the busy nodes.
-func (c *postgresCluster) topicRate(ctx context.Context, topic string, received *deliveries) (float64, error) {
-	publishers, each := 48, 20
+// topicCost measures from the first publication until the partner has each message.
+func (c *postgresCluster) topicCost(ctx context.Context, topic string, received *deliveries) (topicCost, error) {
+	if _, err := c.db.ExecContext(ctx, "SELECT pg_stat_statements_reset()"); err != nil {
+		return topicCost{}, err
+	}
+	before, began := received.distinct.Load(), time.Now()
+	total, err := c.publishOnAllNodes(ctx, topic)
+	if err != nil {
+		return topicCost{}, err
+	}
+	if err := until(ctx, 5*time.Minute, func() bool { return received.distinct.Load() == before+total }); err != nil {
+		return topicCost{}, fmt.Errorf("%d of %d messages were delivered: %w", received.distinct.Load()-before, total, err)
+	}
+	seconds := time.Since(began).Seconds()
+	var statements float64
+	err = c.db.QueryRowContext(ctx, "SELECT sum(calls)::float8 FROM pg_stat_statements").Scan(&statements)
+	return topicCost{float64(total) / seconds, statements / float64(total)}, err
+}
+
+// publishOnAllNodes returns the number of messages.
+func (c *postgresCluster) publishOnAllNodes(ctx context.Context, topic string) (int64, error) {
+	const publishers, perCall = 48, 100
+	each := (*topicMessages + publishers - 1) / publishers
 	if c.short {
 		each = 2
 	}
-	before, total, began := received.distinct.Load(), int64(publishers*each), time.Now()
-	g, publishing := errgroup.WithContext(ctx)
+	g, ctx := errgroup.WithContext(ctx)
 	for i := range publishers {
-		input := fmt.Appendf(nil, `{"topic":%q,"prefix":"/%d-%d-","count":%d}`, topic, before, i, each)
 		g.Go(func() (err error) {
-			for range 3 { // the wait for the queue's row lock can time out; the IDs make a retry safe
-				if _, err = c.apis[i%len(c.apis)].Invoke(publishing, "scale.publish", input, ""); err == nil {
-					break
-				}
-				c.retries.Add(1)
+			for sent := 0; sent < each && err == nil; sent += perCall {
+				input := fmt.Appendf(nil, `{"topic":%q,"prefix":"/%s-%d-%d-","count":%d}`, topic, topic, i, sent, min(perCall, each-sent))
+				err = c.invokePublisher(ctx, c.apis[i%len(c.apis)], input)
 			}
 			return err
 		})
 	}
-	if err := g.Wait(); err != nil {
-		return 0, err
+	return int64(publishers * each), g.Wait()
+}
+
+// invokePublisher uses the admin API, because the balancer would move publishers between the busy nodes.
+func (c *postgresCluster) invokePublisher(ctx context.Context, api *client.Client, input []byte) (err error) {
+	for range 3 { // the wait for the queue's row lock can time out; the IDs make a retry safe
+		if _, err = api.Invoke(ctx, "scale.publish", input, ""); err == nil {
+			return nil
+		}
+		c.retries.Add(1)
 	}
-	if err := until(ctx, time.Minute, func() bool { return received.distinct.Load() == before+total }); err != nil {
-		return 0, fmt.Errorf("%d of %d messages were delivered: %w", received.distinct.Load()-before, total, err)
-	}
-	return float64(total) / time.Since(began).Seconds(), nil
+	return err
 }
