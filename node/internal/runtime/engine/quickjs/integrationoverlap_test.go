@@ -23,18 +23,19 @@ import (
 // The value v of a record selects what happens to it. The column line shows whether meta has changed during its mapping.
 const tableLoads = `import { service } from "@signalbox/sdk";
 import { Invalid, message, run, toTable } from "@signalbox/sdk/integration";
-const table = (name, mode) => ({ name, writer: toTable({ connection: "db", driver: "postgres", table: name, mode, key: ["k"], columns: [{ name: "k" }, { name: "line" }, { name: "v" }] }),
+const table = (name, mode, retain) => ({ name, writer: toTable({ connection: "db", driver: "postgres", table: name, mode, key: ["k"], columns: [{ name: "k" }, { name: "line" }, { name: "v", retain }] }),
   map(r, meta, ctx) {
     if (r.v === "invalid") throw new Invalid("bad");
     if (r.v === "throw") throw new Error("the mapping failed");
     if (r.v === "query") ctx.conn.sql("db").one("lookup");
     if (r.v === "catch") for (let i = 0; i < 2; i++) try { ctx.conn.sql("db").exec("audit"); } catch {}
-    return [{ k: r.k, line: meta.line, v: r.v }];
+    return [{ k: r.k, line: meta.line, v: r.v || null }];
   } });
 const declare = (name, parts) => service({ name, handle: (ctx, input) => run(ctx, input, {
   name, source: message({ format: "csv", skipLast: 1 }), keys: { k: (r, meta) => r.k + "@" + meta.line }, targets: [table("t", "upsert")], ...parts }) });
 export const load = declare("load", {});
 export const strict = declare("strict", { onInvalid: "fail" });
+export const retain = declare("retain", { targets: [table("t", "upsert", true)] });
 export const two = declare("two", { targets: [table("a", "insert"), table("b", "update")] });
 export const groups = declare("groups", { steps: [{ groupBy: (r) => [r.k], rows: false }] });`
 
@@ -191,6 +192,19 @@ func TestOverlapReadsDuringAWrite(t *testing.T) {
 	}
 }
 
+// With an empty value to retain, the rows are regrouped, so the index of the error names another record.
+func TestRejectedRowOfSeveralStatements(t *testing.T) {
+	testkit.Sequential(t)
+	t.Parallel()
+	l := newTableLoad(t)
+	log := strings.Join(l.load(t.Context(), "retain", map[int]string{3: "a", 20: "check", 25: "a", 30: "check"}), "\n")
+	for _, want := range []string{`"line":22,"reason":"violation"`, `"line":32,"reason":"violation"`, `"written":227,"skipped":1,"rejected":2`} {
+		if !strings.Contains(log, want) {
+			t.Errorf("no operation or result has %s", want)
+		}
+	}
+}
+
 func TestRejectedRowsShareATransaction(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
@@ -210,7 +224,7 @@ func TestRejectedRowsShareATransaction(t *testing.T) {
 	if !strings.Contains(log[len(log)-1], `"written":219,"skipped":1,"rejected":10`) {
 		t.Errorf("got %s", log[len(log)-1])
 	}
-	if counts["sql.begin"] != 4 || counts["integration.commit"] > 8 || counts["sql.execMany"] > 4+3*rejected || rows > 329+35*rejected {
-		t.Errorf("got the operations %v with %d rows; want one more transaction, and three short statements per rejection", counts, rows)
+	if counts["sql.begin"] != 4 || counts["integration.commit"] > 8 || counts["sql.execMany"] > 5+2*rejected || rows > 329+35*rejected {
+		t.Errorf("got the operations %v with %d rows; want one more transaction, and two short statements per rejection", counts, rows)
 	}
 }

@@ -2,7 +2,7 @@
 import { hash } from "@signalbox/sdk";
 import { remembers } from "./changed";
 import { EarlyMarks } from "./earlymarks";
-import { Incomplete } from "./errors";
+import { Incomplete, Invalid } from "./errors";
 import { type Item, type Problem, problemOf } from "./item";
 import { LateDelivery } from "./latedelivery";
 import { isFinalKey } from "./latemapping";
@@ -321,10 +321,9 @@ export class Delivery {
     const failure = stage.write(items, (parts) => { this.markWritten(items, stage, parts); });
     if (failure === undefined) return;
     if (items.length === 1) {
-      this.reject(items[0]!, failure.outlet, failure.error);
+      this.rejectRows(items[0]!, failure);
     } else if (this.options.strict) {
-      const [item, { outlet, error }] = stage.firstRejected(items, failure);
-      this.reject(item, outlet, error);
+      this.rejectRows(...stage.firstRejected(items, failure));
     } else if (!this.writeAccepted(items, stage, failure)) {
       this.writeTables(items.slice(0, items.length >> 1), stage);
       this.writeTables(items.slice(items.length >> 1), stage);
@@ -335,10 +334,14 @@ export class Delivery {
   private writeAccepted(items: Item[], stage: TableStage, failure: Failure): boolean {
     const rejected = stage.writeAccepted(items, failure);
     if (rejected === undefined) return false;
-    for (const [item, { outlet, error }] of rejected) this.reject(item, outlet, error);
+    for (const [item, own] of rejected) this.rejectRows(item, own);
     const accepted = items.filter((item) => !rejected.has(item));
     this.markWritten(accepted, stage, stage.partsOf(accepted));
     return true;
+  }
+
+  private rejectRows(item: Item, { outlet, reason }: Failure): void {
+    this.reject(item, outlet, new Invalid(reason));
   }
 
   private markWritten(items: Item[], stage: TableStage, parts: Part[]): void {

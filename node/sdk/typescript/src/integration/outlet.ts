@@ -37,6 +37,11 @@ export function dueFor({ index, name, keyOf, resultIDs: all, offsets, received }
     const item = items[i]!;
     const own = item.results?.[index];
     if (!own || item.problem || (item.listed ?? item.delivered?.includes(name))) continue;
+    if (all === undefined && own.length === 1) { // the usual row of an upsert, without the cost of a loop
+      results[count++] = own[0];
+      ids[due++] = item.id;
+      continue;
+    }
     const before = count;
     for (let j = 0; j < own.length; j++) {
       if (all) {

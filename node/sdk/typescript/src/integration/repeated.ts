@@ -25,7 +25,9 @@ export class RepeatedKeys {
       const first = rows.length;
       for (let i = 0, count = first, n = items.length; i < n; i++) {
         const own = items[i]!.results?.[index];
-        if (own) for (let j = 0; j < own.length; j++) rows[count++] = own[j];
+        if (own === undefined) continue;
+        if (own.length === 1) rows[count++] = own[0]; // without the cost of a loop
+        else for (let j = 0; j < own.length; j++) rows[count++] = own[j];
       }
       if (rows.length === first) continue;
       const isOnly = earlier === undefined && rows.length === 1;

@@ -148,6 +148,7 @@ export function toTable(options: TableOptions): Writer {
     if (options.create === true) ctx.conn.sql(connection).exec(new Statements(options, columns, key).create(!replaces));
     requireAssumedTypes(options);
   };
+  if (mode !== "update" && !replaces) writer.isOneStatement = (rows) => !hasEmpty(rows, columns.filter(({ retain }) => retain === true));
   if (mode === "mirror" && options.mirror) writer.mirroring = mirroringOf(options, options.mirror);
   if (mode !== "insert") {
     writer.keyFields = replaces ? ["key"] : key;

@@ -7,7 +7,7 @@ import { type Due, dueFor, type Outlet } from "./outlet";
 import type { Progress } from "./progress";
 import { detailsOf } from "./refusal";
 import { atomically, NoSavepoint, Savepoint } from "./transaction";
-import type { Data, RunInfo, TableWriter } from "./types";
+import type { RunInfo, TableWriter } from "./types";
 
 /** What one table has yet to receive of some items. */
 export interface Part extends Due {
@@ -18,9 +18,9 @@ export interface Part extends Due {
 /** A write that was rejected because of its values. */
 export interface Failure {
   outlet: Outlet;
-  error: Invalid;
-  /** The result at the index that the database has reported. It is a guess, because a writer can use several statements. */
-  suspect: Data;
+  reason: string;
+  /** The index that the error has reported. If the write has several statements, it need not be that of a result. */
+  row: number | undefined;
   /** Only the commit has failed, as with a deferred constraint. */
   atCommit: boolean;
 }
@@ -29,15 +29,26 @@ export interface Failure {
 const restartSize = 32;
 
 /** Throws the error unless the values have caused it. */
-function failureOf({ outlet, writer, results }: Part, error: unknown, atCommit = false): Failure {
+function failureOf({ outlet, writer }: Part, error: unknown, atCommit = false): Failure {
   const reason = error instanceof Invalid ? error.message : writer.rejection(error);
   if (reason === undefined) throw error;
-  return { outlet, error: new Invalid(reason), suspect: results[detailsOf(error).row], atCommit };
+  return { outlet, reason, row: detailsOf(error).row, atCommit };
 }
 
-/** Returns the index of the item that has the suspect result, or -1. */
-function suspectIn(items: Item[], { outlet, suspect }: Failure): number {
-  return suspect === undefined ? -1 : items.findIndex((item) => item.results?.[outlet.index]?.includes(suspect));
+/** Returns the index of the item whose result has the failure's index, or -1. */
+function suspectIn(items: Item[], { outlet, row }: Failure): number {
+  if (row === undefined) return -1;
+  let count = 0;
+  return items.findIndex((item) => {
+    count += dueFor(outlet, [item]).results.length;
+    return count > row;
+  });
+}
+
+/** Reports whether a write is one execMany with a row for each result. A row then fails as it would alone. */
+function isOneStatement(parts: Part[]): boolean {
+  const { writer, results } = parts[0]!;
+  return parts.length === 1 && isDeferrable(writer.write) && writer.isOneStatement?.(results) === true;
 }
 
 function writeParts(tx: SqlExecutor, parts: Part[]): Failure | undefined {
@@ -116,7 +127,7 @@ export class TableStage {
   /** Finds the first rejected item of a failed write by bisection, and commits nothing. */
   firstRejected(items: Item[], cause: Failure): [Item, Failure] {
     let failure = this.transact(this.partsOf(items), false);
-    if (failure === undefined) throw cause.error; // only the commit fails
+    if (failure === undefined) throw new Invalid(cause.reason); // only the commit fails
     let [valid, invalid] = [0, items.length];
     while (invalid - valid > 1) {
       const middle = (valid + invalid) >> 1;
@@ -144,11 +155,12 @@ export class TableStage {
     }
   }
 
-  /** An item is rejected only if it fails alone, after all accepted ones before it. A wrong suspect therefore only costs time. */
+  /** A suspect that is only a guess is rejected if it fails alone, after all accepted items before it. A wrong one therefore only costs time. */
   private writeInRanges(tx: SqlExecutor, items: Item[], first: Failure): Map<Item, Failure> {
     const rejected = new Map<Item, Failure>();
     const savepoint = new Savepoint(tx);
     let suspect = suspectIn(items, first);
+    let certain: Failure | undefined; // the suspect's failure, unless it is a guess
     let failedTo = items.length; // the end of the last range that has failed
     let size = restartSize;
     const endOfRange = (from: number): number => {
@@ -157,8 +169,9 @@ export class TableStage {
     };
     for (let from = 0; from < items.length;) {
       const range = items.slice(from, endOfRange(from));
-      const parts = this.partsOf(range);
-      const failure = parts.length === 0 ? undefined : savepoint.attempt(() => writeParts(tx, parts));
+      const known = from === suspect ? certain : undefined;
+      const parts = known ? [] : this.partsOf(range);
+      const failure = parts.length === 0 ? known : savepoint.attempt(() => writeParts(tx, parts));
       if (failure === undefined) {
         if (from >= failedTo) size *= 2;
         from += range.length;
@@ -168,6 +181,7 @@ export class TableStage {
         [suspect, failedTo, size] = [-1, from, restartSize];
       } else {
         suspect = from + suspectIn(range, failure);
+        certain = isOneStatement(parts) ? failure : undefined;
         failedTo = from + range.length;
       }
     }
