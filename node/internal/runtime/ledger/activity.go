@@ -67,8 +67,17 @@ type updates struct {
 	sample    *sample
 }
 
+// indexOf returns the index of a run's update, or -1. slices.IndexFunc would copy each one.
+func (p *updates) indexOf(run string) int {
+	i := len(p.list) - 1
+	for i >= 0 && p.list[i].ID != run {
+		i--
+	}
+	return i
+}
+
 func (p *updates) add(u update) {
-	if i := slices.IndexFunc(p.list, func(o update) bool { return o.ID == u.ID }); i >= 0 {
+	if i := p.indexOf(u.ID); i >= 0 {
 		earlier := p.list[i]
 		if u.State == "" {
 			u.Run, u.version = earlier.Run, earlier.version

@@ -48,6 +48,8 @@ export class Delivery {
   /** In the order of the list. */
   private readonly outlets: Outlet[];
   private readonly phases: Phase<Outlet>[];
+  /** In the order of delivery. */
+  private readonly ordered: Outlet[];
   private readonly files = new Map<Outlet, RunFile>();
   /** By the first target of each. */
   private readonly tableStages = new Map<Outlet, TableStage>();
@@ -80,7 +82,7 @@ export class Delivery {
     for (const { stages } of this.phases) {
       for (const stage of stages) if (stage[0]!.writer.kind === "table") this.tableStages.set(stage[0]!, new TableStage(run, progress, stage));
     }
-    const ordered = this.phases.flatMap(targetsOf);
+    const ordered = (this.ordered = this.phases.flatMap(targetsOf));
     this.marking = resend ? [] : this.outlets.filter((outlet) => mayMark(integration, outlet));
     const context: FileContext = { run, progress, keyOf: (id) => this.keyOf(id), marksRows: this.marking.length > 0 };
     for (const outlet of this.phases.flatMap(({ files }) => files)) {
@@ -262,7 +264,7 @@ export class Delivery {
   }
 
   private sendRecords(items: Item[], outlet: Outlet): void {
-    const ordered = this.phases.flatMap(targetsOf);
+    const { ordered } = this;
     const later = ordered.slice(ordered.indexOf(outlet) + 1).filter((other) => !this.marking.includes(other));
     if (outlet.response) this.late!.load(outlet, items);
     for (const item of items) {

@@ -62,7 +62,7 @@ function valueAt(field: Data, [repetition, component, subcomponent]: Place["part
 
 /** Returns a copy of a field with another value in one of its parts. */
 function withValue(old: Data, numbers: Place["parts"], value: Data, level = 0): Data {
-  if (numbers.slice(level).every((number) => number === 0)) return value;
+  if (!numbers[level] && !numbers[level + 1] && !numbers[level + 2]) return value;
   const parts = [...partsOf(old, level)];
   const index = (numbers[level] || 1) - 1;
   while (parts.length < index) parts.push("");
@@ -72,7 +72,9 @@ function withValue(old: Data, numbers: Place["parts"], value: Data, level = 0): 
 }
 
 /** Rejects a copied field that has more levels than its destination. */
-function checkDepth(path: string, { parts: [repetition, component, subcomponent] }: Place, value: Data): void {
+function checkDepth(path: string, { parts }: Place, value: Data): void {
+  if (typeof value !== "object") return;
+  const [repetition, component, subcomponent] = parts;
   if (Array.isArray(value?.repeat) && repetition + component > 0) throw new Invalid(`${path}: the copied field has repetitions, which do not fit there; copy one of them, such as PID-3[1]`);
   if (Array.isArray(value) && (subcomponent > 0 || (component > 0 && value.some(Array.isArray)))) {
     throw new Invalid(`${path}: the copied field has components, which do not fit there; copy one of them, such as PID-5.1`);
@@ -87,20 +89,22 @@ function withField(segment: Data, place: Place, value: Data): Data {
   return { [name]: { ...segment[name], [field]: withValue(old, parts, value) } };
 }
 
+function withPath(segment: Data, path: string, value: Data): Data {
+  const place = placeOf(path);
+  checkDepth(path, place, value);
+  return withField(segment, place, value);
+}
+
 function withValues(segment: Data, values: Values): Data {
   let changed = segment;
-  for (const path in values) {
-    if (values[path] === undefined) continue;
-    checkDepth(path, placeOf(path), values[path]);
-    changed = withField(changed, placeOf(path), values[path]);
-  }
+  for (const path in values) if (values[path] !== undefined) changed = withPath(changed, path, values[path]);
   return changed;
 }
 
 /** Returns the indexes of the segments with a name, or of one occurrence. */
 function indexesOf(segments: Data[], name: string, occurrence = 0): number[] {
   const found: number[] = [];
-  for (let i = 0; i < segments.length; i++) if (segments[i][name]) found.push(i);
+  for (let i = 0, n = segments.length; i < n; i++) if (segments[i][name]) found.push(i);
   return occurrence === 0 ? found : found.slice(occurrence - 1, occurrence);
 }
 
@@ -113,16 +117,18 @@ function clearField(segments: Data[], place: Place): void {
   }
 }
 
+/** Returns the path that changes a field in all occurrences of its segment. */
+const inEach = (path: string): string => `${placeOf(path).name}[].${path.replace(/^(\w{3})\[\d+\]/, "$1")}`;
+
 /** A missing Z segment is appended. Any other has a fixed place, which only the message's structure defines. */
 function setField(segments: Data[], path: string, value: unknown): void {
   const { name, occurrence } = placeOf(path);
   const found = indexesOf(segments, name, occurrence);
-  const each = `${name}[].${path.replace(/^(\w{3})\[\d+\]/, "$1")}`;
-  if (found.length > 1) throw new Invalid(`${path}: the message has ${found.length} ${name} segments; change ${each} for all of them, or name one, such as ${name}[1]`);
+  if (found.length > 1) throw new Invalid(`${path}: the message has ${found.length} ${name} segments; change ${inEach(path)} for all of them, or name one, such as ${name}[1]`);
   if (found.length === 0 && value === "") return;
-  if (found.length === 0 && (name[0] !== "Z" || occurrence > 1)) throw new Invalid(`${path}: the message has no such segment; to change it only where it occurs, use ${each}`);
+  if (found.length === 0 && (name[0] !== "Z" || occurrence > 1)) throw new Invalid(`${path}: the message has no such segment; to change it only where it occurs, use ${inEach(path)}`);
   const index = found[0] ?? segments.push({ [name]: {} }) - 1;
-  segments[index] = withValues(segments[index], { [path]: value });
+  segments[index] = withPath(segments[index], path, value);
 }
 
 /** Changes each occurrence of a segment: with the same values, or with its own from a list. */
@@ -139,12 +145,15 @@ function repeatSegment(segments: Data[], name: string, rows: Values[]): Data[] {
 /** Returns the segments without the fields that steps have added to them. */
 function segmentsOf(message: Data): Data[] {
   if (!Array.isArray(message?.segments) || !message.segments[0]?.MSH) throw new Invalid("the record is not an HL7 message, whose first segment is MSH");
-  return message.segments.map((segment: Data, i: number) => {
-    const all = Object.keys(segment ?? {});
-    const names = all.length === 1 ? all : all.filter((name) => name[0] !== "$");
+  const segments: Data[] = message.segments.slice();
+  for (let i = 0, n = segments.length; i < n; i++) {
+    const all = Object.keys(segments[i] ?? {});
+    if (all.length === 1) continue;
+    const names = all.filter((name) => name[0] !== "$");
     if (names.length !== 1) throw new Invalid(`segment ${i + 1} must have exactly one name`);
-    return all.length === 1 ? segment : { [names[0]!]: segment[names[0]!] };
-  });
+    segments[i] = { [names[0]!]: segments[i][names[0]!] };
+  }
+  return segments;
 }
 
 /** The time of the run in UTC, as HL7 writes it. */

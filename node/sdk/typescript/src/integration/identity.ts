@@ -51,11 +51,10 @@ function requireDistinct(removed: Identity, added: Identity[]): void {
   throw new Invalid(`${start}, but its destination has changed; restore it, or rename the target to deliver everything to it, then resend`);
 }
 
-/** Returns the identity of each target, followed by those of removed targets. It throws Invalid instead of guessing. */
-export function identifyTargets(targets: readonly Target[], earlier: readonly Identity[]): Identity[] {
-  const current = targets.map(({ name, destination: own }): Identity => ({ id: "", name, ...(own ?? { kind: "", connection: name, address: name }) }));
+/** Gives each current target that matches an earlier one its ID. Returns the earlier ones without a match. */
+function inherit(current: Identity[], earlier: readonly Identity[]): Identity[] {
   let [added, removed] = [current, [...earlier]];
-  for (const traits of earlier.length > 0 ? rules : []) {
+  for (const traits of rules) {
     for (const one of added) {
       const [match, second] = alike(removed, one, traits);
       if (!match || second || alike(added, one, traits).length > 1) continue;
@@ -65,10 +64,30 @@ export function identifyTargets(targets: readonly Target[], earlier: readonly Id
     }
   }
   for (const one of removed) if (one.used) requireDistinct(one, added);
-  const all = [...current, ...removed];
-  for (const one of added) {
-    // Derived, so that an idempotency key is the same after a crash that stored nothing.
-    let id = hash("sha256", JSON.stringify([one.kind, one.connection, one.address, one.mapping])).slice(0, 8);
+  return removed;
+}
+
+/** Spares each message a digest for each target. */
+const derivedIDs = new WeakMap<Target, string>();
+
+/** Derived, so that an idempotency key is the same after a crash that stored nothing. */
+function derivedID(target: Target, { kind, connection, address, mapping }: Identity): string {
+  let id = derivedIDs.get(target);
+  if (id === undefined) {
+    id = hash("sha256", JSON.stringify([kind, connection, address, mapping])).slice(0, 8);
+    derivedIDs.set(target, id);
+  }
+  return id;
+}
+
+/** Returns the identity of each target, followed by those of removed targets. It throws Invalid instead of guessing. */
+export function identifyTargets(targets: readonly Target[], earlier: readonly Identity[]): Identity[] {
+  const current = targets.map(({ name, destination: own }): Identity => ({ id: "", name, ...(own ?? { kind: "", connection: name, address: name }) }));
+  const all = earlier.length === 0 ? current : current.concat(inherit(current, earlier));
+  for (let i = 0; i < current.length; i++) {
+    const one = current[i]!;
+    if (one.id !== "") continue;
+    let id = derivedID(targets[i]!, one);
     while (all.some((other) => other.id === id)) id += "+";
     one.id = id;
   }

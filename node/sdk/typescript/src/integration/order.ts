@@ -48,4 +48,4 @@ export function groupedPhase<T extends Target>(targets: readonly T[]): Phase<T> 
 /** Arranges `targets`, which stand for those of `parts`. */
 export const phasesOf = <T extends Target>(parts: Parts, targets: readonly T[]): Phase<T>[] => (isListed(parts) ? listedPhases(targets) : [groupedPhase(targets)]);
 
-export const targetsOf = <T extends Target>({ stages, files }: Phase<T>): T[] => [...stages.flat(), ...files];
+export const targetsOf = <T extends Target>({ stages, files }: Phase<T>): T[] => stages.flat().concat(files);
