@@ -20,12 +20,12 @@ type (
 // general holds the engine's own implementations, which are the same in every VM.
 var general struct {
 	once                 sync.Once
-	number               native
+	number, stringify    native
 	changeCase, mapArray nativeVariant
 }
 
-// Accelerate gives Number, toUpperCase, toLowerCase and the map of arrays a fast path for their usual
-// arguments. The function objects keep their identity and properties. Call it before any script runs.
+// Accelerate gives Number, toUpperCase, toLowerCase, the map of arrays and JSON.stringify a fast path for
+// their usual arguments. The function objects keep their identity and properties. Call it before any script runs.
 func (c *Codec) Accelerate() {
 	if c.vm == nil {
 		return
@@ -33,29 +33,40 @@ func (c *Codec) Accelerate() {
 	number := c.builtIn(lib.EJS_CLASS_NUMBER, "constructor")
 	upper, lower := c.builtIn(lib.EJS_CLASS_STRING, "toUpperCase"), c.builtIn(lib.EJS_CLASS_STRING, "toLowerCase")
 	mapper := c.builtIn(lib.EJS_CLASS_ARRAY, "map")
-	if number == 0 || upper == 0 || lower == 0 || mapper == 0 {
+	serializer := c.implementation(at[lib.TJSContext](c.ctx).Fglobal_obj, "JSON", "stringify")
+	if number == 0 || upper == 0 || lower == 0 || mapper == 0 || serializer == 0 {
 		return
 	}
 	general.once.Do(func() {
 		general.number, general.changeCase, general.mapArray = *at[native](number), *at[nativeVariant](upper), *at[nativeVariant](mapper)
+		general.stringify = *at[native](serializer)
 	})
 	// Top-level functions are static data, so the engine's memory may refer to them.
 	*at[native](number), *at[nativeVariant](mapper) = toNumber, mapArray
 	*at[nativeVariant](upper), *at[nativeVariant](lower) = changeCase, changeCase
+	*at[native](serializer) = stringify
 }
 
 // builtIn returns where a native method of a class stores its implementation; 0 if memory is exhausted.
 func (h heap) builtIn(class uintptr, name string) uintptr {
+	return h.implementation(*at[value](at[lib.TJSContext](h.ctx).Fclass_proto + class*uintptr(valueSize)), name)
+}
+
+// implementation is builtIn for the native function at a path below an object.
+func (h heap) implementation(owner value, path ...string) uintptr {
+	name := path[0]
 	text := h.tls.Alloc(len(name) + 1)
 	defer h.tls.Free(len(name) + 1)
 	copy(unsafe.Slice(at[byte](text), len(name)+1), name+"\x00")
-	prototype := *at[value](at[lib.TJSContext](h.ctx).Fclass_proto + class*uintptr(valueSize))
-	f := lib.XJS_GetPropertyStr(h.tls, h.ctx, prototype, text)
+	f := lib.XJS_GetPropertyStr(h.tls, h.ctx, owner, text)
 	if failed(f) {
 		h.dropException()
 		return 0
 	}
-	defer h.free(f) // the prototype retains it
+	defer h.free(f) // its owner retains it
+	if len(path) > 1 {
+		return h.implementation(f, path[1:]...)
+	}
 	return address(f) + nativeOffset
 }
 

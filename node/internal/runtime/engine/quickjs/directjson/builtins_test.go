@@ -36,6 +36,10 @@ func accelerated(t *testing.T) *fixture {
 	if got := *at[nativeVariant](f.codec.builtIn(lib.EJS_CLASS_ARRAY, "map")); reflect.ValueOf(got).Pointer() != reflect.ValueOf(mapArray).Pointer() {
 		t.Fatal("map has no fast path")
 	}
+	serializer := f.codec.implementation(at[lib.TJSContext](f.codec.ctx).Fglobal_obj, "JSON", "stringify")
+	if got := *at[native](serializer); reflect.ValueOf(got).Pointer() != reflect.ValueOf(stringify).Pointer() {
+		t.Fatal("JSON.stringify has no fast path")
+	}
 	return f
 }
 
@@ -59,6 +63,12 @@ func TestBuiltInsAreUnchanged(t *testing.T) {
 		`const a = [1]; a.constructor = { [Symbol.species]: Object }; return a.map(String)`,
 		`return [Object.freeze([1]).map(String), new Proxy([1], {}).map(String)]`,
 		`const deep = () => [1].map(deep); try { deep(); } catch (e) { return e.message; }`,
+		`return [JSON.stringify(), JSON.stringify(String), JSON.stringify({ a: 1, b: 2 }, ["b"]), JSON.stringify([1], null, 1), JSON.stringify.length]`,
+		`return [new Date(0), { toJSON: () => 1 }, { get a() { return 1; } }, [NaN, , String], new Proxy({}, {}), { b: 1, 1: 2 }].map((v) => JSON.stringify(v))`,
+		`return ["a", "ÿ", "ÿĀ", "😀", "\ud83d", "\ufffd"].map((s) => JSON.stringify([s])).map((s) => [s.length, s.codePointAt(2), { '["ÿ"]': 1 }[s]])`,
+		`return JSON.stringify(["a".repeat(2e6)]).length`,
+		`const a = []; a.push(a); return JSON.stringify(a)`,
+		`return JSON.stringify([1n])`,
 	}
 	for _, change := range []string{
 		`a.pop()`, `a.shift()`, `a.push({})`, `a.length = 0`, `delete a[1]`, `a[3] = "new"`, `a[1e5] = 1`, `v = i = a = 0`,
@@ -71,6 +81,8 @@ func TestBuiltInsAreUnchanged(t *testing.T) {
 	for range 500 {
 		bodies = append(bodies, fmt.Sprintf(`const s = %s; return [Number(%q), Number("%.*f"), Number(s), s.toUpperCase(), s.toLowerCase()]`,
 			randomString(r), randomNumber(r), r.IntN(10), r.NormFloat64()*1000))
+		literal, _ := json.Marshal(randomJSON(r, 0))
+		bodies = append(bodies, fmt.Sprintf(`return escape(JSON.stringify([JSON.parse(%s)]))`, literal))
 	}
 	fast.vm.SetMaxStackSize(1000)
 	plain.vm.SetMaxStackSize(1000)
@@ -94,7 +106,7 @@ func TestBuiltInsObeyTheMemoryLimit(t *testing.T) {
 	f := accelerated(t)
 	f.outcome(`globalThis.list = Array.from({ length: 1e5 }); globalThis.text = "a".repeat(1e6)`)
 	f.vm.SetMemoryLimit(uintptr(at[lib.TJSRuntime](f.codec.rt).Fmalloc_ctx.Fmalloc_state.Fmalloc_size + 500_000))
-	for _, call := range []string{`list.map(Boolean)`, `text.toUpperCase()`} {
+	for _, call := range []string{`list.map(Boolean)`, `text.toUpperCase()`, `JSON.stringify([text])`} {
 		if got := f.outcome(`try { ` + call + ` } catch (e) { return e.message; }`); got != `string"out of memory"` {
 			t.Errorf("%s: %v", call, got)
 		}
