@@ -1,14 +1,7 @@
 package recordops
 
 import (
-	"cmp"
-	"context"
 	"crypto/sha256"
-	"encoding/base64"
-	"encoding/binary"
-	"encoding/json"
-	"io"
-	"slices"
 
 	"github.com/tidwall/gjson"
 
@@ -25,116 +18,96 @@ const (
 	maxGroupBytes   = 2 << 20
 )
 
-// groups stores records in a blob, and returns them by group. Groups and their members are in input order.
+// groups stores records in a blob, and indexes them by group. Groups and their members are in input order.
 type groups struct {
 	writer  *service.BlobWriter
 	written int64
-	content *io.SectionReader // set once all records are stored
 
-	numbers map[[12]byte]int32 // by the digest of the key
-	sizes   []groupSize        // by number
-	members []member           // those that have not been returned
-	sum     uint64             // of the digests of the IDs that the current group has returned
+	numbers map[keyID]int32
+	list    []group // by number
+	members []member
 }
 
-type groupSize struct{ records, bytes int32 }
+// keyID is the JSON of a short key, or else a zero byte and a digest. JSON has no zero bytes.
+type keyID [16]byte
 
-func (g groupSize) large() bool { return g.records > maxGroupRecords || g.bytes > maxGroupBytes }
+func idOf(key []byte) (id keyID) {
+	if len(key) <= len(id) {
+		copy(id[:], key)
+		return id
+	}
+	digest := sha256.Sum256(key)
+	copy(id[1:], digest[:])
+	return id
+}
 
+// group is a linked list of members.
+type group struct {
+	first, last    int32
+	records, bytes int32
+}
+
+func (g group) large() bool { return g.records > maxGroupRecords || g.bytes > maxGroupBytes }
+
+// member is the position in the blob of the SDK's Stored. Its size decides which groups are large and where batches
+// end. The IDs of results depend on both, so a run could not resume after a change of that encoding.
 type member struct {
-	offset      int64
-	size, group int32
+	offset     int64
+	size, next int32
 }
 
-type collectArgs struct {
-	Entries [][2]json.RawMessage `json:"entries"` // key and member, an array that starts with its ID
-	Rows    bool                 `json:"rows"`    // a large group is an error
-}
-
-func (s *session) collect(_ context.Context, a collectArgs) (_ any, err error) {
+// collect stores `entries`, in which each key is followed by its member. With `rows`, a large group is an error. It
+// avoids encoding/json, which would take longer than all the rest.
+func (s *session) collect(args gjson.Result) (_ any, err error) {
 	g := &s.groups
 	if g.writer == nil {
 		if g.writer, err = s.blobs.Create("", ""); err != nil {
 			return nil, err
 		}
-		g.numbers = map[[12]byte]int32{}
 	}
-	var text []byte
-	for _, entry := range a.Entries {
-		key, record := entry[0], entry[1]
-		if size := g.add(key, len(record)); a.Rows && size.large() {
+	if g.numbers == nil {
+		g.numbers = map[keyID]int32{}
+	}
+	needsRows := args.Get("rows").Bool()
+	text := make([]byte, 0, len(args.Raw))
+	var key []byte
+	for index, entry := range args.Get("entries").ForEach {
+		if int(index.Num)%2 == 0 {
+			key = append(key[:0], entry.Raw...)
+			continue
+		}
+		if joined := g.add(key, len(entry.Raw)); needsRows && joined.large() {
 			return nil, invalid("the group %.100s has more than 10,000 records or 2 MiB; use its rows only in files that have one row for each of them, use only its totals, or group by more fields", key)
 		}
-		text = append(text, record...)
+		text = append(text, entry.Raw...)
 	}
-	if len(g.members) > maxGrouped || len(g.sizes) > maxGroups {
+	if len(g.members) > maxGrouped || len(g.list) > maxGroups {
 		return nil, invalid("a run can combine at most 5,000,000 records into 1,000,000 groups; split the input")
 	}
 	_, err = g.writer.Write(text)
-	return len(g.sizes), err
+	return len(g.list), err
 }
 
+// add appends a member to the group with a key, and returns that group.
+//
 //nolint:gosec // the limits of groups and of an operation's arguments fit into 31 bits
-func (g *groups) add(key []byte, length int) groupSize {
-	sum := sha256.Sum256(key)
-	number, known := g.numbers[[12]byte(sum[:])]
-	if !known {
-		number = int32(len(g.sizes))
-		g.numbers[[12]byte(sum[:])], g.sizes = number, append(g.sizes, groupSize{})
-	}
-	size := &g.sizes[number]
-	size.records, size.bytes = size.records+1, min(size.bytes+int32(length), maxGroupBytes+1)
-	g.members = append(g.members, member{offset: g.written, size: int32(length), group: number})
+func (g *groups) add(key []byte, length int) group {
+	index := int32(len(g.members))
+	g.members = append(g.members, member{offset: g.written, size: int32(length)})
 	g.written += int64(length)
-	return *size
-}
 
-// groupPart is consecutive members of one group.
-type groupPart struct {
-	Members []json.RawMessage `json:"members"`
-	Large   bool              `json:"large,omitempty"`
-	ID      string            `json:"id,omitempty"` // of the group, in its last part
-}
-
-// collected returns the next batch; it is empty after the last one.
-func (s *session) collected(context.Context, struct{}) (any, error) {
-	g := &s.groups
-	if err := g.seal(s.blobs); err != nil {
-		return nil, err
+	id := idOf(key)
+	number, known := g.numbers[id]
+	if known {
+		g.members[g.list[number].last].next = index
+	} else {
+		number = int32(len(g.list))
+		g.numbers[id] = number
+		g.list = append(g.list, group{first: index})
 	}
-	parts := []groupPart{}
-	for count, size := 0, 0; len(g.members) > 0 && count < batchRecords && size < batchBytes; count++ {
-		m := g.members[0]
-		text := make([]byte, m.size)
-		if n, err := g.content.ReadAt(text, m.offset); n < len(text) {
-			return nil, err
-		}
-		if count == 0 || parts[len(parts)-1].ID != "" {
-			parts = append(parts, groupPart{Large: g.sizes[m.group].large()})
-		}
-		g.members, size = g.members[1:], size+len(text)
-		part := &parts[len(parts)-1]
-		part.Members = append(part.Members, text)
-		// A sum does not depend on the order of the members, which a query can change between attempts.
-		digest := sha256.Sum256([]byte(gjson.GetBytes(text, "0").Str))
-		g.sum += binary.BigEndian.Uint64(digest[:])
-		if len(g.members) == 0 || g.members[0].group != m.group {
-			part.ID, g.sum = base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint64(nil, g.sum)), 0
-		}
-	}
-	return parts, nil
-}
-
-func (g *groups) seal(blobs *service.Blobs) error {
-	if g.writer == nil || g.content != nil {
-		return nil
-	}
-	blob, err := g.writer.Finish()
-	if err != nil {
-		return err
-	}
-	g.numbers = map[[12]byte]int32{}
-	slices.SortFunc(g.members, func(a, b member) int { return cmp.Or(cmp.Compare(a.group, b.group), cmp.Compare(a.offset, b.offset)) })
-	g.content, err = blobs.Open(blob)
-	return err
+	joined := &g.list[number]
+	joined.last = index
+	joined.records++
+	joined.bytes = min(joined.bytes+int32(length), maxGroupBytes+1)
+	return *joined
 }

@@ -28,7 +28,8 @@ type session struct {
 	groups groups
 	keys   *keyValues // nil before the first comparison
 
-	unpacked int // files
+	grouped  *groupReader // nil until all groups are complete
+	unpacked int          // files
 }
 
 // Close implements [io.Closer].
@@ -84,6 +85,10 @@ func Operations(tempDir string) map[string]service.Operation {
 			in := gjson.ParseBytes(raw)
 			return inSession(sessions, c, in.Get("session").Str, func(s *session) (any, error) { return s.repeatedKeys(in.Get("args")) })
 		},
+		"records.collect": func(_ context.Context, c *service.Call, raw json.RawMessage) (any, error) {
+			in := gjson.ParseBytes(raw)
+			return inSession(sessions, c, in.Get("session").Str, func(s *session) (any, error) { return s.collect(in) })
+		},
 		"records.checkInput": func(_ context.Context, c *service.Call, _ json.RawMessage) (any, error) {
 			return nil, readError(checkKeys(gjson.ParseBytes(c.Input), 0))
 		},
@@ -93,8 +98,8 @@ func Operations(tempDir string) map[string]service.Operation {
 		"records.matches":       operation(sessions, (*session).matches),
 		"records.sniff":         operation(sessions, (*session).sniff),
 		"records.unpack":        operation(sessions, (*session).unpack),
-		"records.collect":       operation(sessions, (*session).collect),
 		"records.collected":     operation(sessions, (*session).collected),
+		"records.fold":          fold,
 	}
 }
 

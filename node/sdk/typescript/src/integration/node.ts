@@ -1,10 +1,11 @@
 // The node's operations for integrations.
 import { type Blob, ServiceError } from "@signalbox/sdk";
 import type { Compared, Digested, Remembered } from "./changed";
+import type { Problem } from "./item";
 import type { Begun, Ledger } from "./ledger";
 import type { MirrorCall } from "./mirror";
 import type { ColumnNotation, Mismatch } from "./notation";
-import type { Batch } from "./types";
+import type { Batch, Data } from "./types";
 
 interface Engine {
   __signalbox: { host: (op: string, args: object) => unknown };
@@ -73,10 +74,25 @@ export const declaredNotations = (): ColumnNotation[] => (host("integration.nota
 
 /** Consecutive members of one group. A large group does not fit into memory. */
 export interface GroupPart {
-  members: unknown[];
-  large?: boolean;
+  /** The index in the batch after its last member. */
+  end: number;
   /** Of the group, in its last part. */
   id?: string;
+  large?: boolean;
+  /** Of its first invalid member, and that member's index in the batch. */
+  problem?: Problem;
+  problemAt?: number;
+  claims?: number[];
+}
+
+/** Up to 1,000 members of groups, in columns. Only the first part can continue a group. */
+export interface GroupBatch {
+  parts: GroupPart[];
+  lines: number[];
+  files: number[];
+  sources: Data[];
+  /** After the steps; null for a member that they did not change, and absent if they changed none. */
+  records?: Data[];
 }
 
 /** What the bytes of a download show. */
@@ -142,11 +158,17 @@ export class Records {
     return host("records.repeatedKeys", { session: this.#session, args: { scope, key, rows } }) as number[];
   }
 
-  collect(entries: [key: unknown, member: unknown][], rows: boolean): void {
-    host("records.collect", { session: this.#session, args: { entries, rows } });
+  /** Stores members of groups. In `entries`, each follows its key. With `rows`, a large group is an error. */
+  collect(entries: unknown[], rows: boolean): void {
+    host("records.collect", { session: this.#session, rows, entries });
   }
 
-  collected(): GroupPart[] {
-    return host("records.collected", { session: this.#session }) as GroupPart[];
+  collected(): GroupBatch | null {
+    return host("records.collected", { session: this.#session }) as GroupBatch | null;
+  }
+
+  /** Returns for each group the sum of its values, or the index of their minimum or maximum. `ends` divides the values into groups. */
+  fold(op: string, values: readonly string[], ends: readonly number[]): (string | number)[] {
+    return host("records.fold", { op, ends, values }) as (string | number)[];
   }
 }

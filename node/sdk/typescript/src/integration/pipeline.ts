@@ -115,6 +115,7 @@ export class Pipeline {
 
   /** Runs steps before the group, and returns the items that they do not add to `skipped`. */
   private prepareMembers(items: Item[], from: number, to: number, skipped: Item[]): Item[] {
+    if (from === to) return items;
     const dropped = new Set<Item>();
     for (let i = from; i < to; i++) {
       // An invalid record passes the remaining steps too, because they may compute the key of its group.
