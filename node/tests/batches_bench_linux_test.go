@@ -74,12 +74,12 @@ func writeTable(t *testing.T, size int) (path string, rows int) {
 // streamFile passes a file through a new node, and returns the time and the peak RSS in MB.
 func streamFile(t *testing.T, path, code, definitions string) (time.Duration, float64) {
 	t.Helper()
-	return streamFileIn(t, t.TempDir(), path, func(api *client.Client) { install(t, api, code, definitions) })
+	return streamFileIn(t, kittest.Binary(t), t.TempDir(), path, func(api *client.Client) { install(t, api, code, definitions) })
 }
 
-func streamFileIn(t *testing.T, dir, path string, configure func(*client.Client)) (time.Duration, float64) {
+func streamFileIn(t *testing.T, binary, dir, path string, configure func(*client.Client)) (time.Duration, float64) {
 	t.Helper()
-	p := nodetest.Up(t, kittest.Binary(t), dir)
+	p := nodetest.Up(t, binary, dir)
 	defer p.Kill()
 	configure(p.API)
 	var info struct{ PID int }

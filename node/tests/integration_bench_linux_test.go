@@ -1,6 +1,7 @@
 package tests_test
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -101,9 +102,14 @@ func writeUnsorted(t *testing.T, rows int) string {
 // runBuilt is like streamFile for an integration. It also returns the path of its output.
 func runBuilt(t *testing.T, path, text, definitions string) (took time.Duration, peak float64, result string) {
 	t.Helper()
+	return runBuiltOn(t, kittest.Binary(t), path, text, definitions)
+}
+
+func runBuiltOn(t *testing.T, binary, path, text, definitions string) (took time.Duration, peak float64, result string) {
+	t.Helper()
 	dir := t.TempDir()
 	definitions += "{kind: outgoing, name: inbox, spec: {type: folder, folder: {root: inbox}}}\n---\n{kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}"
-	took, peak = streamFileIn(t, dir, path, func(api *client.Client) {
+	took, peak = streamFileIn(t, binary, dir, path, func(api *client.Client) {
 		_, err := api.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "connections.yaml", Text: definitions}}})
 		if err == nil {
 			err = api.EditIntegration(t.Context(), "save", integrations.SaveRequest{Model: builderModel(t, text)}, new(integrations.Saved))
@@ -169,14 +175,52 @@ func checkBuilderMemory(t *testing.T, took time.Duration, peak float64) {
 	testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(250))
 }
 
+// TestBuilderGroupsAMillionRows compares the result and the time with those of the last release that computed totals in
+// the script.
 func TestBuilderGroupsAMillionRows(t *testing.T) {
 	rows := 1_000_000 / builderScale(t)
-	took, peak, result := runBuilt(t, writeUnsorted(t, rows), builderCSV+builderGroups, "")
-	text, err := os.ReadFile(result)
-	if groups, lines := strings.Count(string(text), `"sum"`), strings.Count(string(text), `"name"`); groups != min(rows, builderKeys) || lines != rows {
-		t.Fatalf("got %d groups with %d of %d rows: %v", groups, lines, rows, err)
+	path := writeUnsorted(t, rows)
+	released := testkit.BinaryOf(t, "ccbc6bb5d")
+	before, _, result := runBuiltOn(t, released, path, builderCSV+builderGroups, "")
+	want := readGroups(t, result, min(rows, builderKeys), rows)
+	took, peak, result := runBuilt(t, path, builderCSV+builderGroups, "")
+	if !bytes.Equal(readGroups(t, result, min(rows, builderKeys), rows), want) {
+		t.Fatal("the result differs from that of the release")
 	}
-	checkBuilderMemory(t, took, peak)
+	if !testing.Short() {
+		testkit.Report(t, testkit.Took("duration", took).Against("ccbc6bb5d", before.Seconds()).Under(0.6).Target(1.0/3))
+	}
+	testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(250))
+}
+
+// TestBuilderGroupsInLinearTime has the extremes: a group for each row, and 28 groups that are too large for the VM.
+func TestBuilderGroupsInLinearTime(t *testing.T) {
+	rows := 1_000_000 / builderScale(t)
+	tenth, all := writeUnsorted(t, rows/10), writeUnsorted(t, rows)
+	totals := strings.Replace(builderGroups, `, {to: "lines[].name", value: {from: "$rows[].name"}}`, "", 1)
+	for field, groups := range map[string]int{"name": rows, "day": 28} {
+		t.Run("by "+field, func(t *testing.T) {
+			text := builderCSV + strings.Replace(totals, "by: [sku]", "by: ["+field+"]", 1)
+			small, _, _ := runBuilt(t, tenth, text, "")
+			took, peak, result := runBuilt(t, all, text, "")
+			readGroups(t, result, groups, 0)
+			if !testing.Short() {
+				testkit.Report(t, testkit.Took("duration", took).Against("a tenth of the rows", small.Seconds()).Under(13))
+			}
+			testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(250))
+		})
+	}
+}
+
+// readGroups returns a result of builderGroups, and checks the numbers of its groups and lines.
+func readGroups(t *testing.T, path string, groups, lines int) []byte {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	gotGroups, gotLines := bytes.Count(text, []byte(`"sum"`)), bytes.Count(text, []byte(`"name"`))
+	if gotGroups != groups || gotLines != lines {
+		t.Fatalf("got %d groups with %d lines, want %d with %d: %v", gotGroups, gotLines, groups, lines, err)
+	}
+	return text
 }
 
 func TestBuilderMovesAGigabyte(t *testing.T) {
