@@ -103,8 +103,8 @@ func lookUpInBatches(s *site, db database) {
 }
 
 func lookUpManyKeys(s *site, db database) {
-	s.exec(db, "CREATE TABLE parts (k integer, plant varchar(5), name varchar(9))",
-		"INSERT INTO parts VALUES "+numbered(3000, "(0, 'all', 'many %d')", ","), "INSERT INTO parts VALUES "+numbered(600, "(%d, 'P%[1]d', 'part %[1]d')", ","))
+	s.exec(db, "CREATE TABLE components (k integer, plant varchar(5), name varchar(9))",
+		"INSERT INTO components VALUES "+numbered(3000, "(0, 'all', 'many %d')", ","), "INSERT INTO components VALUES "+numbered(600, "(%d, 'P%[1]d', 'part %[1]d')", ","))
 	var many, pairs, lists []object
 	for i := range 600 {
 		many = append(many, keyed(fmt.Sprint(i+5))...)
@@ -130,7 +130,7 @@ func lookUpManyKeys(s *site, db database) {
 		"before a group":     {pairs, object{"grouped": true, "options": object{"onMissing": "skip"}}, 1},
 	} {
 		s.sub(name, func(s *site) {
-			_, queries := s.compareLookups(db, "parts", c.records, c.settings)
+			_, queries := s.compareLookups(db, "components", c.records, c.settings)
 			s.equal("queries", queries, c.queries)
 		})
 	}
