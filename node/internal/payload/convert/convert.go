@@ -41,7 +41,7 @@ func boolean(b bool) Value {
 }
 
 // Function computes a value. It fails with a [Rejection], a [SyntaxError], or an error of the library if its settings
-// are invalid. It has no state.
+// are invalid. Its result depends only on its arguments, but it is not safe for concurrent use.
 type Function func(args Arguments) (Value, error)
 
 // Arguments are those of one call.

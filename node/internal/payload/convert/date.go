@@ -73,12 +73,29 @@ func (o *options) written(value, zoneName string) (string, error) {
 }
 
 func toDate(o *options) Function {
-	return timestampConverter(o, "a date", func(t timestamp) (string, error) {
+	return cached(timestampConverter(o, "a date", func(t timestamp) (string, error) {
 		if t.clock != midnight || t.fraction != "" {
 			return "", unconvertible("has a time, which a date cannot store; remove it with the function date_part")
 		}
 		return o.written(t.day, "")
-	})
+	}))
+}
+
+// cached retains the results of a converter for the first short values, because a file has few distinct days.
+func cached(convert Function) Function {
+	const maxResults, maxLength = 2000, 32
+	results := map[Value]Value{}
+	return func(args Arguments) (Value, error) {
+		value := args.at(0)
+		if result, ok := results[value]; ok {
+			return result, nil
+		}
+		result, err := convert(args)
+		if err == nil && len(results) < maxResults && len(value.Text) <= maxLength {
+			results[value] = result
+		}
+		return result, err
+	}
 }
 
 func toTime(o *options) Function {

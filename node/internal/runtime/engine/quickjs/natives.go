@@ -78,7 +78,7 @@ func immediate(tag int64, bits uint64) lib.TJSValue {
 	return lib.TJSValue{Fu: lib.TJSValueUnion{Fuint641: bits}, Ftag: tag}
 }
 
-// call runs a conversion. Conversions have no state, so general can repeat what this function does not finish.
+// call runs a conversion. Conversions have no effect, so general can repeat what this function does not finish.
 func (n *natives) call(tls *libc.TLS, ctx uintptr, this lib.TJSValue, argc int32, argv uintptr, number int32, data uintptr) lib.TJSValue { //nolint:revive // the signature of JSCFunctionData
 	own := pointer[nativeData](data)
 	values := unsafe.Slice(pointer[lib.TJSValue](argv), min(argc, int32(own.arity.Fu.Fuint641)))

@@ -6,6 +6,7 @@ import { Grouping, withFailuresLast } from "./group";
 import { type Item, problemOf } from "./item";
 import { earlyTarget, LateMapping } from "./latemapping";
 import { fileMeta } from "./meta";
+import { Shapes } from "./shapes";
 import type { Batch, Data, GroupStep, Integration, Meta, RunInfo, Target, Transform } from "./types";
 
 const unparsed = "the record could not be parsed; correct its fields, and remove $unparsed";
@@ -27,6 +28,7 @@ export class Pipeline {
   private readonly targets: Target[];
   private readonly examples: LateMapping | undefined;
   private readonly noResults: Data[][];
+  private readonly shapes = new Shapes();
   private meta: Meta & { line: number };
   private file: string | undefined;
 
@@ -89,6 +91,7 @@ export class Pipeline {
       for (const item of members) if (item.unchanged) skipped.push(item);
       members = this.prepareMembers(members.filter((item) => !item.unchanged), comparedAt + 1, this.groupAt, skipped);
     }
+    this.shapes.learn(members);
     this.grouping.add(members);
     return skipped;
   }
@@ -121,7 +124,10 @@ export class Pipeline {
       // An invalid record passes the remaining steps too, because they may compute the key of its group.
       const active = items.filter((item) => item.problem?.stage !== "source" && !dropped.has(item));
       this.announce(active, i);
-      for (const item of active) if (!this.step(item, i) && item.problem === undefined) dropped.add(item);
+      const passed = this.step(active, i, true);
+      if (passed.length === active.length) continue;
+      const isPassed = new Set(passed);
+      for (const item of active) if (!isPassed.has(item) && item.problem === undefined) dropped.add(item);
     }
     const members: Item[] = [];
     for (const item of items) (dropped.has(item) ? skipped : members).push(item);
@@ -140,28 +146,42 @@ export class Pipeline {
     return passed;
   }
 
-  /** Returns false if the step skips or rejects the record. */
-  private step(item: Item, index: number): boolean {
-    try {
-      const record = this.transforms[index]!(item.record, this.metaOf(item));
-      if (record === undefined) return false;
-      item.record = record;
-      if (item.problem === undefined) this.observe?.(index, record);
-      return true;
-    } catch (error) {
-      const problem = problemOf(error, `steps.${index}`, item.line);
-      item.problem ??= problem;
-      return false;
+  /**
+   * Returns the items that a step neither skips nor rejects. It omits those that are already invalid, unless `evenInvalid`
+   * is set. It is one loop, because each call per record is measurable in QuickJS.
+   */
+  private step(items: Item[], index: number, evenInvalid = false): Item[] {
+    const transform = this.transforms[index]!;
+    const passed: Item[] = [];
+    const { observe } = this;
+    let { meta, file } = this;
+    for (let next = 0, count = 0, n = items.length; next < n; next++) {
+      const item = items[next]!;
+      if (item.problem !== undefined && !evenInvalid) continue;
+      if (item.file !== file) [meta, file] = [this.metaOf(item) as typeof meta, item.file];
+      meta.line = item.line;
+      try {
+        const record = transform(item.record, meta);
+        if (record === undefined) continue;
+        item.record = record;
+        if (observe !== undefined && item.problem === undefined) observe(index, record);
+        passed[count++] = item;
+      } catch (error) {
+        const problem = problemOf(error, `steps.${index}`, item.line);
+        item.problem ??= problem;
+      }
     }
+    return passed;
   }
 
   private complete(items: Item[], from: number): Item[] {
     let active = items;
     for (let i = from; i < this.transforms.length; i++) {
       if (this.transforms[i]!.announce) this.announce(active.filter((item) => !item.problem), i);
-      active = i === this.comparison?.index ? this.selectChanged(active) : active.filter((item) => !item.problem && this.step(item, i));
+      active = i === this.comparison?.index ? this.selectChanged(active) : this.step(active, i);
     }
     this.map(active);
+    this.shapes.learn(active);
     this.examples?.mapWithExamples(active);
     return items;
   }
