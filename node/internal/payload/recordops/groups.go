@@ -1,10 +1,11 @@
 package recordops
 
 import (
-	"crypto/sha256"
+	"hash/maphash"
 
 	"github.com/tidwall/gjson"
 
+	"signalbox.internal/node/internal/platform/digestmap"
 	"signalbox.internal/node/service"
 )
 
@@ -23,22 +24,34 @@ type groups struct {
 	writer  *service.BlobWriter
 	written int64
 
-	numbers map[keyID]int32
+	numbers *groupNumbers
 	list    []group // by number
 	members []member
 }
 
-// keyID is the JSON of a short key, or else a zero byte and a digest. JSON has no zero bytes.
-type keyID [16]byte
+// groupNumbers finds a group by 96 bits of two seeded digests of its key.
+type groupNumbers struct {
+	seeds   [2]maphash.Seed
+	entries digestmap.Map[numberedGroup] // by the first digest
+}
 
-func idOf(key []byte) (id keyID) {
-	if len(key) <= len(id) {
-		copy(id[:], key)
-		return id
+type numberedGroup struct {
+	check  uint32 // of the second digest
+	number int32
+}
+
+// numberOf returns the number of a key's group. A new key gets next.
+func (n *groupNumbers) numberOf(key []byte, next int32) int32 {
+	check := uint32(maphash.Bytes(n.seeds[1], key))
+	for digest := maphash.Bytes(n.seeds[0], key); ; digest++ {
+		entry, existed := n.entries.Add(digest)
+		if !existed {
+			*entry = numberedGroup{check, next}
+		}
+		if entry.check == check {
+			return entry.number
+		}
 	}
-	digest := sha256.Sum256(key)
-	copy(id[1:], digest[:])
-	return id
 }
 
 // group is a linked list of members.
@@ -66,7 +79,7 @@ func (s *session) collect(args gjson.Result) (_ any, err error) {
 		}
 	}
 	if g.numbers == nil {
-		g.numbers = map[keyID]int32{}
+		g.numbers = &groupNumbers{seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}}
 	}
 	needsRows := args.Get("rows").Bool()
 	text := make([]byte, 0, len(args.Raw))
@@ -96,13 +109,10 @@ func (g *groups) add(key []byte, length int) group {
 	g.members = append(g.members, member{offset: g.written, size: int32(length)})
 	g.written += int64(length)
 
-	id := idOf(key)
-	number, known := g.numbers[id]
-	if known {
+	number := g.numbers.numberOf(key, int32(len(g.list)))
+	if int(number) < len(g.list) {
 		g.members[g.list[number].last].next = index
 	} else {
-		number = int32(len(g.list))
-		g.numbers[id] = number
 		g.list = append(g.list, group{first: index})
 	}
 	joined := &g.list[number]
