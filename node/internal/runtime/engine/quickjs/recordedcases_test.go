@@ -205,8 +205,16 @@ func (b *caseBuilder) addConverters() {
 		b.repeatConfidentially()
 	}
 	for _, o := range []options{
-		{"decimal": "comma"}, {"decimal": "point"}, {"decimal": "unknown", "guessed": true}, {"as": "number"}, {"round": 2}, {"zeros": "reject"},
-		{"digits": 6}, {"digits": 7}, {"digits": 17}, {"digits": 15, "int64": true},
+		{"decimal": "comma"},
+		{"decimal": "point"},
+		{"decimal": "unknown", "guessed": true},
+		{"as": "number"},
+		{"round": 2},
+		{"zeros": "reject"},
+		{"digits": 6},
+		{"digits": 7},
+		{"digits": 17},
+		{"digits": 15, "int64": true},
 	} {
 		b.addConverter("toDecimal", o, 100)
 	}
@@ -262,7 +270,10 @@ datetime|datetime(6)|timestamp|time|tinytext|varbinary(4)|enum('red','green','it
 // addColumns adds the converters that the generator emits for each column type.
 func (b *caseBuilder) addColumns() {
 	sources := []model.Source{
-		{Format: "json"}, {Format: "csv"}, {Format: "hl7", Zone: "America/New_York"}, {Format: "csv", Decimal: "point", DateFormat: "M/d/yyyy H:mm"},
+		{Format: "json"},
+		{Format: "csv"},
+		{Format: "hl7", Zone: "America/New_York"},
+		{Format: "csv", Decimal: "point", DateFormat: "M/d/yyyy H:mm"},
 		{Format: "csv", Decimal: "comma", DateFormat: "dd.MM.yyyy", Zone: "Europe/Berlin"},
 	}
 	for _, driver := range sortedKeys(columnTypes) {
