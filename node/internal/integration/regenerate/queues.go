@@ -24,6 +24,7 @@ func (p *Plan) queueServiceOf(d odb.Document) string {
 func (p *Plan) planDefinitions(name string, trigger generate.Definition, queues []generate.Definition) error {
 	p.name = name
 	p.matchQueues(queues)
+	p.removeQueueServices(queues)
 	if p.Project != "" {
 		for _, d := range queues {
 			if _, err := p.planFile(d); err != nil {
@@ -61,5 +62,26 @@ func (p *Plan) removeQueue(file definitionFile, channel, service string) {
 		"otherwise wait until it is empty, and delete channel/%s from each cluster that has it", id, id, channel))
 	if p.Project != "" && len(file.documents) == 1 {
 		p.change(file.path, file.content, nil, !generate.Intact(string(file.content)))
+	}
+}
+
+// removeQueueServices removes the exported definitions of the services whose queues no longer exist. An apply would
+// reject them, because no package defines these services.
+func (p *Plan) removeQueueServices(queues []generate.Definition) {
+	for _, file := range p.stored {
+		for _, d := range file.documents {
+			id, hasPrefix := strings.CutPrefix(d.Name, model.QueueService(p.name, model.Target{}))
+			isQueue := d.Kind == "service" && hasPrefix && id == model.Target{Name: id}.QueueID()
+			if !isQueue || slices.ContainsFunc(queues, func(q generate.Definition) bool { return q.Spec["service"] == d.Name }) {
+				continue
+			}
+			if len(file.documents) > 1 {
+				p.Warnings = append(p.Warnings, fmt.Sprintf("%s: remove service/%s, because no target has that queue any longer", file.path, d.Name))
+				continue
+			}
+			var settings map[string]any
+			isEdited := json.Unmarshal(d.Spec, &settings) != nil || len(settings) > 0
+			p.change(file.path, file.content, nil, isEdited)
+		}
 	}
 }

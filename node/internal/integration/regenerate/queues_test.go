@@ -56,3 +56,17 @@ func TestChannelsOfQueues(t *testing.T) {
 		}
 	}
 }
+
+func TestExportedServiceOfARemovedQueue(t *testing.T) {
+	project := t.TempDir()
+	for _, name := range []string{"adt.queue.lab", "adt.queue.ris", "adt.run"} {
+		if err := writeFile(filepath.Join(project, "definitions", "service", name+".yaml"), []byte("kind: service\nname: "+name+"\nspec: {}\n")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir := filepath.Join(project, "packages", "adt")
+	generateQueues(t, dir, "lab", "ris")
+	if _, got := generateQueues(t, dir, "ris"); got != "adt adt.queue.ris adt.queue.ris adt.run" {
+		t.Errorf("got the definitions %s; want neither the channel nor the service of lab", got)
+	}
+}
