@@ -27,3 +27,21 @@ func TestInvalidCorrectionNamesLineAndColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestCorrectedHL7HasTheSendersLineEnds(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct{ transport, original, edited, want string }{
+		"LF":             {"tcp", "MSH|\rPID|a\r", "MSH|\nPID|b\n", "MSH|\rPID|b\r"},
+		"CRLF":           {"tcp", "MSH|\rPID|a\r", "MSH|\r\nPID|b\r\n", "MSH|\rPID|b\r"},
+		"final LF":       {"tcp", "MSH|\rPID|a\r", "MSH|\rPID|b\r\n", "MSH|\rPID|b\r"},
+		"sender's CRLF":  {"tcp", "MSH|\r\nPID|a\r\n", "MSH|\nPID|b\n", "MSH|\r\nPID|b\r\n"},
+		"mixed":          {"tcp", "MSH|\rNTE|a\nb\r", "MSH|\rNTE|c\nd\r", "MSH|\rNTE|c\nd\r"},
+		"mixed, then LF": {"tcp", "MSH|\rPID|a\r\n", "MSH|\nPID|b\n", "MSH|\rPID|b\r"},
+		"file":           {"file", "MSH|\rPID|a\r", "MSH|\nPID|b\n", "MSH|\nPID|b\n"},
+	} {
+		c := &trace.Correction{Original: []byte(tc.original), Edited: []byte(tc.edited)}
+		if err := encodeEditedBody(c, &odb.ChannelSpec{Transport: tc.transport, Body: payload.HL7}); err != nil || string(c.Edited) != tc.want {
+			t.Errorf("%s: got %q, %v; want %q", name, c.Edited, err, tc.want)
+		}
+	}
+}

@@ -43,11 +43,30 @@ func editableText(c *trace.Correction, spec *odb.ChannelSpec) []byte {
 	return text
 }
 
+var lineEnd = regexp.MustCompile(`\r\n|\r|\n`)
+
+// withLineEndsOf replaces an editor's line ends with the sender's, because a message from a TCP channel is forwarded
+// byte for byte. A mixture in the original is retained, unless the editor has changed it.
+func withLineEndsOf(original, edited []byte) []byte {
+	end := lineEnd.Find(original)
+	if end == nil {
+		end = []byte("\r")
+	}
+	isMixed := !bytes.Equal(lineEnd.ReplaceAll(original, end), original)
+	if isMixed && bytes.Equal(lineEnd.Find(edited), end) {
+		return edited
+	}
+	return lineEnd.ReplaceAll(edited, end)
+}
+
 var xmlEncoding = regexp.MustCompile(`^<\?xml[^>]*encoding=["']([^"']+)`)
 
 // encodeEditedBody converts c.Edited to the character set in which the channel reads it. It rejects a body
 // that the channel would not accept, or might decode with another character set.
 func encodeEditedBody(c *trace.Correction, spec *odb.ChannelSpec) (err error) {
+	if spec.Transport == "tcp" && payload.MediaOf(c.Type, spec.Body).Kind == payload.HL7 {
+		c.Edited = withLineEndsOf(c.Original, c.Edited)
+	}
 	label, known := textCharset(c.Edited, c.Type, spec)
 	if known {
 		if c.Edited, err = charset.Encode(label, c.Edited); err != nil {
