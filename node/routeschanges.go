@@ -87,6 +87,7 @@ func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
 			Env:       env,
 			Topics:    n.topics,
 			Consumers: n.cluster.Consumers,
+			Uses:      n.registry.Uses,
 			Needed:    n.workflows.Needed,
 			Runs:      n.workflows,
 		},

@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/service"
 )
 
 // Checker reads the backlogs of the whole cluster.
@@ -17,6 +18,9 @@ type Checker struct {
 	Consumers func(ctx context.Context) api.Consumers
 	Needed    deploy.Needed
 	Runs      Runs
+
+	// Uses returns what the running code of a service names. It can be nil.
+	Uses func(service string) ([]service.Use, bool)
 }
 
 // Topics reads the queues of channels and clients; *topics.Manager implements it.

@@ -102,12 +102,18 @@ func (k Checker) waitingIn(ctx context.Context, stopped []stoppedConsumer) (map[
 	if len(stopped) == 0 {
 		return nil, nil
 	}
+	waiting, err := k.countWaiting(ctx)
+	k.countReadings(ctx, stopped, waiting)
+	return waiting, err
+}
+
+// countWaiting counts the messages of every subscription by its ID.
+func (k Checker) countWaiting(ctx context.Context) (map[string]int64, error) {
 	all, err := k.Topics.Subscriptions(ctx)
 	waiting := map[string]int64{}
 	for _, s := range all {
 		waiting[s.ID] = s.Depth + s.Delayed
 	}
-	k.countReadings(ctx, stopped, waiting)
 	return waiting, err
 }
 

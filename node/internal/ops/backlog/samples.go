@@ -30,6 +30,7 @@ type backlogSample struct {
 // Samples holds some of the work that waits for the services of some packages.
 type Samples struct {
 	messages map[string][]backlogSample // of the channels that call a service, by its name
+	targets  map[string]targetBacklog
 	runs     workflow.Sample
 	first    string // the service whose warnings say that runs is incomplete
 }
@@ -38,7 +39,7 @@ type Samples struct {
 // deployment, because the new code may turn them into dead letters or park them immediately.
 func (k Checker) Sample(ctx context.Context, packages ...string) Samples {
 	runs, first := k.sampleRuns(ctx, packages)
-	return Samples{messages: k.sampleMessages(ctx, packages), runs: runs, first: first}
+	return Samples{messages: k.sampleMessages(ctx, packages), targets: k.sampleTargets(ctx, packages), runs: runs, first: first}
 }
 
 func (k Checker) sampleMessages(ctx context.Context, packages []string) map[string][]backlogSample {

@@ -215,6 +215,7 @@ func (pl Planner) RunningServices(names []string) (services []engine.CheckedServ
 func (pl Planner) Warnings(snap *odb.Snapshot, services []engine.CheckedService, waiting backlog.Samples) (warnings []engine.Message) {
 	for _, s := range services {
 		warnings = append(warnings, waiting.Warnings(s.Name, s.Input)...)
+		warnings = append(warnings, waiting.Redirected(s.Name, s.Uses)...)
 	}
 	return append(warnings, pl.connectionWarnings(snap, services)...)
 }

@@ -149,6 +149,9 @@ func (h Handlers) warnOfBacklogs(result deploy.Result, samples backlog.Samples) 
 		for _, name := range p.Services {
 			if info, ok := h.Services.Get(name); ok && p.Changed && info.Hash == p.Hash {
 				result.Packages[i].Warnings = slices.Concat(result.Packages[i].Warnings, samples.Warnings(name, info.Input))
+				for _, s := range h.Changes.Code.RunningServices([]string{name}) {
+					result.Packages[i].Warnings = append(result.Packages[i].Warnings, samples.Redirected(name, s.Uses)...)
+				}
 			}
 		}
 	}
