@@ -31,14 +31,15 @@ func (n *Node) openMessages(context.Context) error {
 		Members:     func() []odb.Member { return n.roster.History() },
 	})
 	n.failures = failures.New(failures.Config{
-		Messages:    n.messages,
-		Nodes:       n.peers,
-		Runs:        n.store,
-		DeadLetters: n.letters,
-		Secrets:     n.book.Secrets(),
-		Log:         n.log,
-		CheckResend: n.outcomes.CheckResend,
-		LastWrite:   n.ledger.LastWrite,
+		Messages:      n.messages,
+		Nodes:         n.peers,
+		Runs:          n.store,
+		DeadLetters:   n.letters,
+		Secrets:       n.book.Secrets(),
+		Log:           n.log,
+		CheckResend:   n.outcomes.CheckResend,
+		CheckOriginal: n.outcomes.CheckOriginal,
+		LastWrite:     n.ledger.LastWrite,
 		Sender: &failures.Sender{
 			Tracer:    n.tracer,
 			Invoker:   n.invoker,

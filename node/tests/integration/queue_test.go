@@ -100,6 +100,9 @@ func TestQueuesOfTargets(t *testing.T) {
 	s.sub("no acknowledgement", queueUnknownOutcome)
 	s.sub("settled correction", func(s *site) { queueUnknownCorrection(s, "settled", "1 2* 3") })
 	s.sub("released correction", func(s *site) { queueUnknownCorrection(s, "released", "1 2* 2* 3") })
+	s.sub("resend after a correction", queueResendAfterCorrection)
+	s.sub("corrected record", correctedRecordIsUnconfirmed)
+	s.sub("redirected backlog", queueRedirected)
 	s.sub("changes with a backlog", queueChanges)
 	s.sub("full queue and rate limit", queueLimits)
 	s.sub("HTTP and hidden content", queueRequests)
@@ -185,18 +188,7 @@ func queueUnknownOutcome(s *site) {
 
 // The receiver rejects the original, and stores the correction without an acknowledgement. It accepts whatever follows.
 func queueUnknownCorrection(s *site, decision, want string) {
-	r := s.newQueueReceiver(decision, "")
-	var calls atomic.Int32
-	r.reply = func(string) string {
-		switch calls.Add(1) {
-		case 2:
-			return "AE"
-		case 3:
-			return ""
-		}
-		return "AA"
-	}
-	r.listen(s)
+	r := s.plannedReceiver(decision, "AA", "AE", "")
 	s.feed(s.route(decision, "", decision+", on_reject: stop, hl7: {on_no_ack: wait}"), 1, 3)
 	s.queueIs(decision, "stopped 1 1 1")
 	id := s.failedIn(decision)
@@ -205,17 +197,11 @@ func queueUnknownCorrection(s *site, decision, want string) {
 		correction := strings.Replace(original, `"Jo"`, name, 1)
 		kittest.WantText(s.t, s.tryResend(id, client.Resend{Input: &correction}).Error, "settle or release")
 	}
-	lost, err := s.API.OnceRecords(s.t.Context(), client.OnceQuery{Lost: true})
-	s.must(err)
-	own := slices.IndexFunc(lost.Items, func(o api.OnceRecord) bool { return o.Connection == decision })
-	if own < 0 {
-		s.t.Fatalf("got the unknown outcomes %+v; want one of %s", lost, decision)
-	}
 	decide := s.API.SettleOnce
 	if decision == "released" {
 		decide = s.API.ReleaseOnce
 	}
-	decided, err := decide(s.t.Context(), client.OnceDecision{Key: lost.Items[own].Key})
+	decided, err := decide(s.t.Context(), s.unknownOn(decision))
 	if err != nil || len(decided.Resent) != 1 || decided.Resent[0].Outcome != "done" {
 		s.t.Fatalf("the decision returned %+v, %v; want one resolved message", decided, err)
 	}
@@ -255,6 +241,27 @@ func queueChanges(s *site) {
 	var deletion integrations.Deletion
 	s.must(s.API.DeleteIntegration(ctx, s.name, integrations.DeleteRequest{}, &deletion))
 	s.equal("deleted", deletion.Deleted, "[channel/changes channel/changes.queue.second service/changes.run service/changes.queue.second]")
+}
+
+func queueRedirected(s *site) {
+	s.newQueueReceiver("former", "")
+	s.newQueueReceiver("latter", "")
+	s.newQueueReceiver("steady", "")
+	s.feed(s.route("redirected", "", "former", "steady"), 1, 2)
+	s.queueIs("former", "blocked 2 0 0")
+	s.queueIs("steady", "blocked 2 0 0")
+	var opened integrations.Opened
+	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
+	opened.Model.Targets[0].Connection = "latter"
+	changed := api.NewPackage(s.name, nil)
+	for name, text := range generate.Generate(opened.Model).Files {
+		changed.Files[name] = api.NewFile([]byte(text))
+	}
+	plan, err := s.API.Plan(s.t.Context(), api.PlanRequest{Packages: []api.Package{changed}})
+	s.must(err)
+	warnings := fmt.Sprint(plan.Packages[0].Warnings)
+	kittest.WantText(s.t, warnings, "2 waiting messages for connection former to connection latter")
+	s.equal("warnings about backlogs", strings.Count(warnings, "waiting messages"), 1)
 }
 
 func queueLimits(s *site) {

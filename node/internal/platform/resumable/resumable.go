@@ -32,6 +32,8 @@ type Resend struct {
 
 	Outdated  atomic.Int64 // the number of those records
 	Uncertain atomic.Bool  // some only count as outdated because the later keys are not known
+
+	Unconfirmed atomic.Bool // a mail or HL7 message has an unknown outcome
 }
 
 type contextKey struct{ root *service.Call }

@@ -182,7 +182,7 @@ func (l *Ledger) retainClaims(ctx context.Context, a *attempt, id string, claims
 	renewer.Go(func() {
 		for backoff.Sleep(renewing, renewClaimsEvery) {
 			_ = inParallel(renewing, held(), func(ctx context.Context, c *deadletter.Claim) error {
-				_ = c.Extend(ctx, 0) // a commit may have just released it
+				_ = c.Renew(ctx) // a commit may have just released it
 				return nil
 			})
 		}

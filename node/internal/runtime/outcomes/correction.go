@@ -11,22 +11,33 @@ import (
 	"signalbox.internal/odb"
 )
 
-// correction is the edited input from which an unconfirmed HL7 message was generated.
+// maxStoredCorrections is how many mails of one call store its corrected input. A file can have thousands.
+const maxStoredCorrections = 20
+
+// correction is the edited input from which an unconfirmed mail or HL7 message was generated.
 type correction struct {
 	input *string // nil if it was not stored, or cannot be decrypted
 }
 
-// noteCorrection adds the call's corrected input to the details of an HL7 message. The dead letter of a target's
-// queue retains only the original, which a decision must not send.
+// isCorrection reports whether an operator has edited the call's input.
+func (t *Tracker) isCorrection() bool {
+	return t.root.Exchange != nil && t.root.Exchange.Correction != nil
+}
+
+// noteCorrection adds the call's corrected input to the details of a mail. A failed message retains only the
+// original, which a decision must not send.
 func (t *Tracker) noteCorrection(d *details) {
-	e := t.root.Exchange
-	correctsQueued := e != nil && e.Correction != nil && e.Transport == odb.TransportTopic
-	if !d.Mail.HL7 || !correctsQueued || t.mailMessage() != t.message {
+	if !t.isCorrection() {
 		return
 	}
-	d.Mail.Corrected = t.message.Identity
-	if !d.Hidden && utf8.Valid(e.Correction.Edited) {
-		d.Correction = e.Correction.Edited
+	d.Mail.Corrected = t.mailMessage().Identity
+	count := 0
+	t.update(func() {
+		t.mails.corrected++
+		count = t.mails.corrected
+	})
+	if edited := t.root.Exchange.Correction.Edited; !d.Hidden && utf8.Valid(edited) && count <= maxStoredCorrections {
+		d.Correction = edited
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/mailoutcome"
+	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -69,6 +70,9 @@ func (t *Tracker) RecordMail(ctx context.Context, c *service.Call, m mailoutcome
 	r.Key = t.mailKey(r)
 	earlier, admitted, err := t.readMail(ctx, r.Key, r.run)
 	if err != nil || !admitted {
+		return nil, err
+	}
+	if err := t.requireNoInterruptedCorrection(ctx); err != nil {
 		return nil, err
 	}
 	switch {
@@ -179,6 +183,7 @@ func (r *mailRecord) Begin(ctx context.Context, to mailoutcome.Transaction) (fun
 		r.run.Prepare(ctx)
 	}
 	r.describe(to)
+	t.markCorrection(ctx, r.Key)
 	r.Holder = holder(t.ledger.cfg.Node, odb.NewID(), r.service, t.root.CID)
 	if !r.store(ctx, odb.OnceBegun, to.Wait+writeTime, previous) {
 		return nil, errMailChanged()
@@ -235,6 +240,13 @@ func (r *mailRecord) finish(ctx context.Context, o service.WriteOutcome) {
 		state = ""
 	}
 	r.store(ctx, state, forever, "")
+}
+
+// reportUnknownMails informs an operator's resend that its call has left or found an unknown outcome.
+func (t *Tracker) reportUnknownMails(ctx context.Context) {
+	if run := resumable.Of(ctx, t.root); run != nil && run.Resend != nil && len(t.mails.unknown) > 0 {
+		run.Resend.Unconfirmed.Store(true)
+	}
 }
 
 // endMails deletes the confirmed mails of a service that has succeeded, so that a deliberate resend sends them again.

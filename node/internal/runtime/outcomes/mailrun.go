@@ -35,6 +35,8 @@ type trackedMails struct {
 	ofServices []string        // keys
 	hl7        string          // see [Tracker.ExpectHL7]
 	hl7Targets []string        // the services that have started an HL7 target
+	corrected  int             // counts the mails that a correction has started
+	ownMark    *odb.Once       // set if the call has created the mark of its correction
 }
 
 // hasForgotten reports whether a complete mail belongs to an earlier run with the same ID, whose progress has

@@ -93,6 +93,8 @@ type details struct {
 
 	Mail *mailProgress `json:"mail,omitempty"`
 
+	LastMail string `json:"last_mail,omitempty"` // see [Tracker.markCorrection]
+
 	// Of a device write; absent in the records of earlier releases.
 	Journal  string   `json:"journal,omitempty"`
 	Once     string   `json:"once,omitempty"` // the key of the incomplete operation that it is part of

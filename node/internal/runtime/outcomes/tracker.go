@@ -123,6 +123,8 @@ func (t *Tracker) End(ctx context.Context, failed bool) {
 	t.update(func() { t.ended = true })
 	l := t.ledger
 	t.reportResults(ctx)
+	t.reportUnknownMails(ctx)
+	t.endCorrection(ctx, failed)
 	t.endWrites(ctx, failed)
 	t.endIDs(ctx, failed)
 	t.endMails(ctx, failed)

@@ -58,6 +58,8 @@ type Letter struct {
 
 	// Pauses is the channel's pause_after limit if this dead letter paused the channel, and otherwise 0.
 	Pauses int `json:"pauses,omitempty"`
+	// PausedByResend is set if Pauses is due to the unknown outcome of its last resend.
+	PausedByResend bool `json:"paused_by_resend,omitempty"`
 
 	// Delivered is when an identical message succeeded. It may be set with a delay; see [Store.SavedSuccess].
 	Delivered time.Time `json:"delivered,omitzero"`

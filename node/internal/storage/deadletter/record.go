@@ -64,6 +64,9 @@ func (s *Store) PutRecord(ctx context.Context, l Letter, d *connector.Delivery) 
 
 // Replace stores another message, and the changes that the caller has made to c.Letter.
 func (c *Claim) Replace(ctx context.Context, d *connector.Delivery) error {
+	if c.lost.Load() {
+		return ErrClaimLost
+	}
 	first, err := c.store.write(ctx, &c.Letter, d)
 	if err == nil {
 		c.firstPart = first

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
@@ -18,16 +17,17 @@ type resendFunc = func(ctx context.Context, inputErr error) ([]byte, error)
 
 // Redeliver prepares the resend of a dead letter with the current settings of its channel. It needs no open
 // source, so it works on any node. The returned function, deliver, sets the call's input and metadata from d
-// and then runs its [resendFunc] argument once, within timeout. If deliver returns an error, nothing was run.
-func (m *Manager) Redeliver(_ context.Context, channelID string, d *connector.Delivery) (deliver func(context.Context, *service.Call, resendFunc) error, timeout time.Duration, err error) {
+// and then runs its [resendFunc] argument once, within the channel's timeout. If deliver returns an error,
+// nothing was run.
+func (m *Manager) Redeliver(_ context.Context, channelID string, d *connector.Delivery) (deliver func(context.Context, *service.Call, resendFunc) error, err error) {
 	cr := m.runnerByID(channelID)
 	if cr == nil {
-		return nil, 0, errors.New("its channel is disabled or deleted; enable or restore the channel, or discard the message")
+		return nil, errors.New("its channel is disabled or deleted; enable or restore the channel, or discard the message")
 	}
 	spec := cr.channel.S
 	if d.Fault != nil && d.Fault.HTTPStatus() == http.StatusRequestEntityTooLarge {
 		if len(d.Body) == 0 {
-			return nil, 0, errors.New("it was too large to be stored; only its sender can resend it")
+			return nil, errors.New("it was too large to be stored; only its sender can resend it")
 		}
 		if int64(len(d.Body)) <= int64(spec.MaxBody) {
 			d.Fault = nil
@@ -57,7 +57,7 @@ func (m *Manager) Redeliver(_ context.Context, channelID string, d *connector.De
 		}
 		_, _ = run(ctx, invalid) // run reports the result
 		return nil
-	}, spec.Timeout.Std(), nil
+	}, nil
 }
 
 func (m *Manager) runnerByID(id string) *channelRunner {

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
@@ -28,7 +28,7 @@ const outOfOrderWarning = "later messages with its key may have been delivered; 
 type letterHolder interface {
 	holder
 	// redeliver prepares the delivery of d; see [Sources.Redeliver].
-	redeliver(ctx context.Context, d *connector.Delivery) (Deliver, time.Duration, error)
+	redeliver(ctx context.Context, d *connector.Delivery) (Deliver, error)
 	// warnings returns the risks of a resend, and marks out accordingly.
 	warnings(ctx context.Context, req actionRequest, out *api.Resent) []string
 }
@@ -71,7 +71,7 @@ func (h deadLetter) discard(ctx context.Context, req actionRequest) api.Discarde
 	return discardResult(h.claim.Service, "", err)
 }
 
-func (h deadLetter) redeliver(ctx context.Context, d *connector.Delivery) (Deliver, time.Duration, error) {
+func (h deadLetter) redeliver(ctx context.Context, d *connector.Delivery) (Deliver, error) {
 	if h.claim.FormerChannel != "" && readings.Buffered(h.claim.Transport) { // the name identifies the device
 		renamed := *d
 		renamed.Body = readings.WithFormerName(d.Body, h.claim.FormerChannel)
@@ -119,7 +119,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 	if err != nil {
 		return err
 	}
-	deliver, timeout, err := kind.redeliver(ctx, message)
+	deliver, err := kind.redeliver(ctx, message)
 	if err == nil && message.Key != "" {
 		warnings = append(warnings, outOfOrderWarning)
 	}
@@ -128,9 +128,11 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 		out.Outcome, out.Warning = outcomeWaiting, strings.Join(warnings, "; ")
 		return err
 	}
-	if err := c.Extend(ctx, timeout); err != nil {
+	claimed, stop, err := c.KeepAlive(ctx)
+	if err != nil {
 		return err
 	}
+	defer stop()
 	t := messagelog.LetterEntry(c.Letter)
 	r := &resend{Entry: t, call: t.Call(trace.NewCID()), fromSource: true, deliver: deliver, correction: correction, warnings: warnings, skipOutdated: req.SkipOutdated}
 	if req.Version != versionOriginal {
@@ -143,7 +145,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 			return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
 		}
 	}
-	if err := f.cfg.Sender.send(ctx, r, req.Version == versionOriginal, out); err != nil {
+	if err := f.cfg.Sender.send(claimed, r, req.Version == versionOriginal, out); err != nil {
 		c.Resends = slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == req.Key })
 		return errors.Join(err, c.Save(ctx))
 	}
@@ -157,6 +159,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 		f.log.SaveLetterAction(ctx, t.Message, req.action(*out))
 	} else {
 		noteFailedResend(c, r, *out)
+		f.pauseWhileUnconfirmed(c, r)
 		err = saveResend(ctx, c, req.Key, *out)
 	}
 	if err != nil {
@@ -177,6 +180,18 @@ func noteFailedResend(c *deadletter.Claim, r *resend, out api.Resent) {
 	c.Record.Held = out.Held
 	if !out.Held { // otherwise its reason is unchanged
 		c.Attempts++
+	}
+}
+
+// pauseWhileUnconfirmed makes a claimed dead letter stop its target's queue if the outcome of its resend is unknown,
+// and undoes that after the next resend. It does not save the dead letter.
+func (f *Manager) pauseWhileUnconfirmed(c *deadletter.Claim, r *resend) {
+	if c.PausedByResend {
+		c.Pauses, c.PausedByResend = 0, false
+	}
+	spec, ok := f.cfg.Sender.channel(r.Entry)
+	if ok && r.unconfirmed && c.Pauses == 0 && model.QueueOf(spec) != "" {
+		c.Pauses, c.PausedByResend = spec.PauseAfter, true
 	}
 }
 

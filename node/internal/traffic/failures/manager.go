@@ -28,6 +28,8 @@ type Config struct {
 
 	// CheckResend returns what a resend may repeat, or an error if it must wait. It can be nil.
 	CheckResend func(ctx context.Context, m api.Message, bulk bool) (string, error)
+	// CheckOriginal returns a warning, or an error if a message must not be resent unchanged. It can be nil.
+	CheckOriginal func(ctx context.Context, m api.Message) (string, error)
 	// LastWrite returns when an integration read the latest input that may have overwritten data. found is false for
 	// any other package, and logged if a resend is not known to compare keys. It can be nil.
 	LastWrite func(ctx context.Context, integration string) (last time.Time, found, logged bool, err error)

@@ -14,8 +14,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// recordTimeout limits the resend of a rejected record, and thus its lock if the node fails. A mail
-// server may take ten minutes to confirm a mail.
+// recordTimeout limits the resend of a rejected record. A mail server may take ten minutes to confirm a mail.
 const recordTimeout = 15 * time.Minute
 
 // rejectedRecord is the [holder] of a record that an integration has rejected. It is stored like a dead letter.
@@ -35,7 +34,7 @@ func (h rejectedRecord) warnings(ctx context.Context, req actionRequest, out *ap
 }
 
 // redeliver needs no running channel, because the record is the service's input.
-func (h rejectedRecord) redeliver(_ context.Context, d *connector.Delivery) (Deliver, time.Duration, error) {
+func (h rejectedRecord) redeliver(_ context.Context, d *connector.Delivery) (Deliver, error) {
 	s, claim := h.f.cfg.Sender, h.claim
 	name := claim.Service
 	if _, exists := s.Services.Get(name); !exists { // it may have been renamed
@@ -44,7 +43,7 @@ func (h rejectedRecord) redeliver(_ context.Context, d *connector.Delivery) (Del
 		} else if job, ok := odb.Find[*odb.JobSpec](s.Snapshot(), "job", claim.Source); ok {
 			name = job.Service
 		} else {
-			return nil, 0, errors.New("its integration was deleted; restore the integration, or discard the record")
+			return nil, errors.New("its integration was deleted; restore the integration, or discard the record")
 		}
 	}
 	return func(ctx context.Context, c *service.Call, run func(context.Context, error) ([]byte, error)) error {
@@ -55,7 +54,7 @@ func (h rejectedRecord) redeliver(_ context.Context, d *connector.Delivery) (Del
 		c.Message = &service.Message{ID: messagelog.RecordKeyPrefix + claim.Key, Source: claim.Channel, Attempt: 1, Time: d.Time}
 		_, _ = run(deadletter.WithResentRecord(ctx, c, claim), nil) // run reports the result
 		return nil
-	}, recordTimeout, nil
+	}, nil
 }
 
 // mappingWarnings reports that other code will read a rejected record than that which rejected it.

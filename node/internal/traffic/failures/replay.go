@@ -61,7 +61,7 @@ func (f *Manager) replayDeadLetter(ctx context.Context, key string, run func(con
 	if err := f.log.CheckLetterForTrial(d.Channel, message); err != nil {
 		return err
 	}
-	deliver, _, err := f.holderOfLetter(&deadletter.Claim{Letter: d}).redeliver(ctx, message) // a replay takes no lock
+	deliver, err := f.holderOfLetter(&deadletter.Claim{Letter: d}).redeliver(ctx, message) // a replay takes no lock
 	if err != nil {
 		return err
 	}

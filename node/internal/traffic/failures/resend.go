@@ -168,14 +168,23 @@ func (f *Manager) wasRetried(ctx context.Context, m api.Message) bool {
 
 // checkRepeats returns what a resend of m may do a second time, and marks out accordingly. After an error,
 // m must not be resent.
-func (f *Manager) checkRepeats(ctx context.Context, m api.Message, req actionRequest, out *api.Resent) ([]string, error) {
+func (f *Manager) checkRepeats(ctx context.Context, m api.Message, req actionRequest, out *api.Resent) (warnings []string, _ error) {
+	if req.Correction == nil && f.cfg.CheckOriginal != nil {
+		warning, err := f.cfg.CheckOriginal(ctx, m)
+		if err != nil {
+			return nil, err
+		}
+		if warning != "" {
+			warnings = append(warnings, warning)
+		}
+	}
 	if f.cfg.CheckResend == nil {
-		return nil, nil
+		return warnings, nil
 	}
 	warning, err := f.cfg.CheckResend(ctx, m, req.Bulk)
 	if warning == "" {
-		return nil, err
+		return warnings, err
 	}
 	out.MayRepeat = true
-	return []string{warning}, err
+	return append(warnings, warning), err
 }

@@ -39,8 +39,8 @@ type Sources interface {
 	// Discard removes a dead message, and reports whether it was there.
 	Discard(ctx context.Context, channel, id string) (bool, error)
 	// Redeliver prepares the resend of a dead letter through the given channel. deliver works
-	// as Resend does, and lasts at most timeout.
-	Redeliver(ctx context.Context, channelID string, d *connector.Delivery) (deliver Deliver, timeout time.Duration, err error)
+	// as Resend does.
+	Redeliver(ctx context.Context, channelID string, d *connector.Delivery) (Deliver, error)
 }
 
 // Deliver sets the input of c from a dead letter and then calls run; see [Sources.Resend].
@@ -74,7 +74,12 @@ type resend struct {
 	correction *trace.Correction // nil unless the input was edited
 
 	skipOutdated bool
+	unconfirmed  bool // a mail or HL7 message of the last call has an unknown outcome
 }
+
+// unconfirmedWarning is returned if a resend has succeeded although the outcome of one of its deliveries is unknown.
+const unconfirmedWarning = "a receiver has not confirmed its mail or HL7 message, so it may lack it; " +
+	"check there, then settle or release the unknown outcome that signalbox todo lists"
 
 // usesPGP reports whether the channel of t decrypts or verifies its files. A stored or edited input
 // would then reach the service without those checks.
@@ -112,6 +117,10 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		reply, err := s.invoke(ctx, invoker, r, inputErr)
 		setResendResult(out, r.call, err)
 		r.reportOutdated(request, out)
+		r.unconfirmed = request.Unconfirmed.Load()
+		if r.unconfirmed && out.Outcome == outcomeDone {
+			r.warnings = append(r.warnings, unconfirmedWarning)
+		}
 		if err != nil {
 			r.callErr = service.AsError(err).Fault()
 		}

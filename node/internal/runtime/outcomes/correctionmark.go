@@ -1,0 +1,103 @@
+package outcomes
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
+)
+
+var errCorrectionUnconfirmed = errors.New("a correction of it may have been delivered, so the original was not resent; " +
+	"settle or release its unknown outcome if one is listed, and otherwise correct the message again or discard it")
+
+// correctionKey is the key of the mark that a correction of a message may have taken effect. The mark outlasts a crash
+// and a decision. It is a retained record, so every release prunes it when the message is resolved.
+func correctionKey(m messageRef) string {
+	return retainedKey(ReservedPrefix+"correction", digest(m.CID, m.Service, m.Source))
+}
+
+// markCorrection stores the mark, if the call is a correction. mail is the key of the mail that it is about to send, if any.
+func (t *Tracker) markCorrection(ctx context.Context, mail string) {
+	if !t.isCorrection() {
+		return
+	}
+	l, message := t.ledger, t.mailMessage()
+	earlier := l.lookUp(ctx, correctionKey(message))
+	d := detailsOf(earlier)
+	d.At, d.LastMail = l.cfg.Now(), mail
+	d.addMessage(message)
+	mark := odb.Once{Key: correctionKey(message), Holder: cmp.Or(earlier.Holder, odb.NewID()), State: odb.OnceDone, Left: forever, Answer: d.encode()}
+	l.put(ctx, odb.OnceChange{To: mark}, false)
+	if earlier.State == "" && !l.bypassODB.Load() {
+		t.update(func() { t.mails.ownMark = &mark })
+	}
+}
+
+// endCorrection retains the mark if the call has left an unknown outcome, or if an earlier correction has.
+func (t *Tracker) endCorrection(ctx context.Context, failed bool) {
+	if !t.isCorrection() {
+		return
+	}
+	hasRun := func(key string) bool {
+		_, ran := t.progress[key]
+		return ran
+	}
+	isUnconfirmed := func(w *write) bool { return w.State == odb.OnceBegun && !w.earlier }
+	hasOtherUnknown := slices.ContainsFunc(slices.Collect(maps.Keys(t.lost)), hasRun) || slices.ContainsFunc(t.allWrites(), isUnconfirmed)
+	switch {
+	case failed && hasOtherUnknown:
+		t.markCorrection(ctx, "")
+	case t.mails.ownMark != nil && len(t.mails.unknown) == 0:
+		t.ledger.put(ctx, deletion(*t.mails.ownMark), false)
+	}
+}
+
+// requireNoInterruptedCorrection fails a correction if a node has crashed while it sent a mail of an earlier one. That
+// mail then becomes an unknown outcome, although its record has not expired yet.
+func (t *Tracker) requireNoInterruptedCorrection(ctx context.Context) error {
+	isFirstMail := false
+	t.update(func() { isFirstMail = t.mails.corrected == 0 })
+	if !t.isCorrection() || !isFirstMail {
+		return nil
+	}
+	key := detailsOf(t.ledger.lookUp(ctx, correctionKey(t.mailMessage()))).LastMail
+	if key == "" {
+		return nil
+	}
+	if o := t.ledger.lookUp(ctx, key); o.State == odb.OnceBegun || o.State == odb.OnceLost {
+		return t.awaitMail(ctx, o)
+	}
+	return nil
+}
+
+// CheckOriginal returns an error if m must not be resent unchanged, because a correction of it may have taken effect.
+// Without the ODB, a message that needs no ODB gets only a warning.
+func (l *Ledger) CheckOriginal(ctx context.Context, m api.Message) (warning string, err error) {
+	if m.Resolved || m.State == api.MessageDone {
+		return "", nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, odbWait)
+	defer cancel()
+	sources := slices.Compact([]string{textlimit.Prefix(m.Source, maxSource), ""}) // a rejected record or a request has none
+	for _, cid := range slices.Compact(slices.Sorted(slices.Values(correlationIDs(m)))) {
+		for _, source := range sources {
+			mark, err := l.read(ctx, correctionKey(messageRef{CID: cid, Service: m.Service, Source: source}))
+			const unchecked = "cannot check whether a correction of it was delivered"
+			switch {
+			case err != nil && m.DeadLetter == "":
+				return unchecked, nil
+			case err != nil:
+				return "", fmt.Errorf("%s; try again when the ODB is available: %w", unchecked, err)
+			case slices.ContainsFunc(detailsOf(mark).Messages, func(r messageRef) bool { return r.matches(m) }):
+				return "", errCorrectionUnconfirmed
+			}
+		}
+	}
+	return "", nil
+}
