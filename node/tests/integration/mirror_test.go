@@ -108,6 +108,7 @@ func TestMirror(t *testing.T) {
 			"overlap": mirrorOverlap, "changed": mirrorUnchanged, "hidden": mirrorHidesExamples, "cut": mirrorCutDocument,
 			"corrected": mirrorCorrectedFile, "cut-value": mirrorCutValue, "entries": mirrorArchiveEntries, "other-key": mirrorChangedKey,
 			"numbered": mirrorNumberedEntries, "download": mirrorCutDownload, "header": mirrorHeader, "computed-header": mirrorComputedHeader,
+			"queried-header": mirrorQueriedHeader, "stale": mirrorRewritesOnlyIfStale, "excluded": mirrorExcludesUnchanged,
 		},
 	} {
 		t.Run(driver, func(t *testing.T) {

@@ -3,10 +3,14 @@ package integration_test
 import (
 	"archive/zip"
 	"fmt"
+	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/node/wire/todo"
 )
@@ -146,23 +150,29 @@ func mirrorSharedRow(s *site, db database) {
 	m := deployMirror(s, db, "targets:", "  - changed: {key: [sku]}\ntargets:", "value: sku, type: integer", "value: sku")
 	column := map[string]string{"postgres": "text", "mysql": "varchar(9)", "sqlite": "text COLLATE NOCASE"}[db.driver]
 	s.exec(db, "DROP TABLE mirrored", "CREATE TABLE mirrored (sku "+column+" UNIQUE, qty integer)")
-	removed, written := 0, 1
+	removed := 0
 	if db.driver == "postgres" {
-		removed, written = 1, 0
+		removed = 1
 	}
 	s.drop("1.csv", stockFile("a,1 A,5 b,2 b,2"))
 	m.finished(0)
 	s.drop("2.csv", stockFile("a,1 b,2"))
 	m.finished(removed)
-	s.equal("written", s.last.Counts.Written, written)
+	s.equal("written", s.last.Counts.Written, 0)
 	s.hasRows(db, "SELECT qty FROM mirrored ORDER BY qty", "1", "2")
 }
 
-// deployOrders mirrors headers and lines, and sends each line to an API. deliver takes lines of sku, line, the header's
-// qty and a note, and checks the number of requests and the headers.
+// deployOrders mirrors headers and lines, and sends each line to an API, which fails for the note "fail". deliver takes
+// lines of sku, line, the header's qty and a note, and checks the number of accepted requests and the headers.
 func deployOrders(s *site, db database, steps, qty string) (deliver func(lines string, requests int, headers ...string)) {
 	var received atomic.Int32
-	s.serve("api", "retries: 0", func(http.ResponseWriter, *http.Request) { received.Add(1) })
+	s.serve("api", "retries: 0", func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "fail") {
+			w.WriteHeader(http.StatusInternalServerError)
+			return
+		}
+		received.Add(1)
+	})
 	s.exec(db, "DROP TABLE IF EXISTS mirror_lines", "CREATE TABLE mirror_lines (sku text, line text, UNIQUE (sku, line))")
 	const others = `  - name: lines
     connection: db
@@ -170,20 +180,38 @@ func deployOrders(s *site, db database, steps, qty string) (deliver func(lines s
     fields: [{to: sku, value: sku}, {to: line, value: line}]
   - {name: api, connection: api, http: {method: POST}, fields: [{to: json.note, value: note}]}
 order: listed`
-	m := deployMirror(s, db, "targets:", "  - changed: {key: [sku, line]}\n"+steps+"targets:", "value: qty,", "value: "+qty+",", "order: listed", others)
+	m := deployMirror(s, db, "targets:", "  - changed: {key: [sku, line]}\n"+steps+"targets:", "value: qty,", "value: "+qty+",", "order: listed", others,
+		"transport: file,", "transport: file, attempts: 1,")
 	number := 0
 	return func(lines string, requests int, headers ...string) {
 		s.t.Helper()
 		number++
-		s.drop(fmt.Sprint(number, ".csv"), "sku,line,qty,note\n"+strings.ReplaceAll(lines, " ", "\n")+"\n")
-		m.await(integrations.RunDone)
+		file := fmt.Sprint(number, ".csv")
+		s.drop(file, "sku,line,qty,note\n"+strings.ReplaceAll(lines, " ", "\n")+"\n")
+		if strings.Contains(lines, "fail") {
+			m.failed("500")
+			testkit.Succeeds(s.t, func() error {
+				if _, err := os.Stat(filepath.Join(s.in, file)); err == nil {
+					return fmt.Errorf("%s is still being retried", file)
+				}
+				return nil
+			})
+		} else {
+			m.await(integrations.RunDone)
+		}
 		s.equal(fmt.Sprint("the requests of input ", number), int(received.Swap(0)), requests)
 		s.hasRows(db, allMirrored, headers...)
 	}
 }
 
-func mirrorHeader(s *site, db database) {
-	deliver := deployOrders(s, db, "", "qty")
+func mirrorHeader(s *site, db database) { checkHeaders(deployOrders(s, db, "", "qty")) }
+
+func mirrorComputedHeader(s *site, db database) {
+	checkHeaders(deployOrders(s, db, "  - {name: total, compute: qty}\n", "$total"))
+}
+
+// checkHeaders expects the header of each order's last line, and a request only for a changed line.
+func checkHeaders(deliver func(lines string, requests int, headers ...string)) {
 	deliver("1,a,5,x 1,b,5,x 2,a,6,x", 3, "1,5", "2,6")
 	deliver("1,a,5,x 1,b,5,x 2,a,6,x", 0, "1,5", "2,6")
 	// A changed and a new line have the header of the unchanged ones.
@@ -191,13 +219,61 @@ func mirrorHeader(s *site, db database) {
 	deliver("1,a,5,x 1,b,5,y 2,a,6,x 2,b,6,x", 0, "1,5", "2,6")
 	// A line overwrites the header of an unchanged one, and then leaves.
 	deliver("1,a,5,x 1,b,7,y 2,a,6,x 2,b,6,x", 1, "1,7", "2,6")
-	deliver("1,a,5,x 2,a,6,x 2,b,6,x", 1, "1,5", "2,6")
 	deliver("1,a,5,x 2,a,6,x 2,b,6,x", 0, "1,5", "2,6")
+	// Only an earlier line changes, and then only the order of the lines.
+	deliver("1,a,5,x 2,a,8,x 2,b,6,x", 1, "1,5", "2,6")
+	deliver("1,a,5,x 2,b,6,x 2,a,8,x", 0, "1,5", "2,8")
+	deliver("1,a,5,x 2,b,6,x", 0, "1,5", "2,6")
+	// A run overwrites a header and fails, with and without the remembered line.
+	for _, failing := range []string{"1,a,5,x 1,c,9,fail 2,b,6,x", "1,c,9,fail 2,b,6,x"} {
+		deliver(failing, 0, "1,9", "2,6")
+		deliver("1,a,5,x 2,b,6,x", 0, "1,5", "2,6")
+	}
+}
+
+// A rewrite would undo the edit, so this shows which runs cause one.
+func mirrorRewritesOnlyIfStale(s *site, db database) {
+	m := deployMirror(s, db, "targets:", "  - changed: {key: [sku]}\ntargets:")
+	s.drop("1.csv", stockFile("1,1 2,1 3,1"))
+	m.finished(1)
+	s.exec(db, "UPDATE mirrored SET qty = 7 WHERE sku = 1")
+	s.drop("2.csv", stockFile("1,1 2,-1 3,1"))
+	m.finished(0)
+	s.hasRows(db, allMirrored, "1,7", "2,1", "3,1")
+	s.resend(s.rejected(3, "CHECK"), `{"sku": "2", "qty": "9"}`)
+	s.drop("3.csv", stockFile("1,1 2,9 3,-1 4,4"))
+	m.await(integrations.RunDone)
+	for s.last.Counts.Read != 4 { // the resend may be listed too
+		m.await(integrations.RunDone)
+	}
+	s.hasRows(db, allMirrored, "1,1", "2,9", "3,1", "4,4")
+}
+
+func mirrorExcludesUnchanged(s *site, db database) {
+	s.exec(db, "DROP TABLE IF EXISTS mirror_active", "CREATE TABLE mirror_active (sku text)", "INSERT INTO mirror_active VALUES ('1'), ('2'), ('3'), ('4')")
+	const steps = `  - changed: {key: [sku]}
+  - {name: active, lookup: {table: {connection: db, driver: sqlite, table: mirror_active, match: {sku: sku}}, on_missing: skip}}
+  - filter: {field: sku, is: not_equal, value: %d}
+targets:`
+	m := deployMirror(s, db, "targets:", fmt.Sprintf(steps, 9))
+	deliver := func(file string, removed int, want string) {
+		s.drop(file, stockFile("1,1 2,1 3,1 4,1"))
+		m.finished(removed)
+		m.has(want)
+	}
+	deliver("1.csv", 0, "1 2 3 4")
+	s.exec(db, "DELETE FROM mirror_active WHERE sku = '3'")
+	deliver("2.csv", 1, "1 2 4")
+	s.exec(db, "INSERT INTO mirror_active VALUES ('3')")
+	deliver("3.csv", 0, "1 2 3 4")
+	s.equal("written", s.last.Counts.Written, 1)
+	deployMirror(s, db, "targets:", fmt.Sprintf(steps, 2))
+	deliver("4.csv", 1, "1 3 4")
 }
 
 // The header needs a step that unchanged records do not reach.
-func mirrorComputedHeader(s *site, db database) {
-	deliver := deployOrders(s, db, "  - {name: total, compute: qty}\n", "$total")
+func mirrorQueriedHeader(s *site, db database) {
+	deliver := deployOrders(s, db, "  - {name: total, lookup: {query: {connection: db, sql: 'SELECT :qty AS qty', params: {qty: qty}}}}\n", "$total.qty")
 	deliver("1,a,5,x 1,b,5,x 2,a,6,x", 3, "1,5", "2,6")
 	deliver("1,a,5,x 1,b,5,x 2,a,6,x", 0, "1,5", "2,6")
 	deliver("1,a,5,x 1,b,5,y 2,a,6,x", 1, "1,5", "2,6")

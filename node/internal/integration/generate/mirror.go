@@ -78,10 +78,25 @@ func (g *generator) finishMirror(t *target, o *object) {
 		}
 		return
 	}
-	// An expression can call other systems, which an unchanged record must not cause.
+	// An expression can read the field of any step.
 	isOpaque := slices.ContainsFunc(t.fields, func(f field) bool { return f.isMapped() && hasExpression(*f.Value) })
 	steps := g.stepsFor(func(name string) bool { return readsStep(t.reads, name) })
-	o.option("mapsUnchanged", !isOpaque && steps <= changed && !g.mapsInParts(t))
+	mapsUnchanged := !isOpaque && steps <= changed && !g.mapsInParts(t)
+	o.option("mapsUnchanged", mapsUnchanged)
+	if at := g.firstUnreplayed(changed); at >= 0 && !mapsUnchanged && sharesRows(t, g.m.Steps[changed].Changed) {
+		g.warn(index("steps", at), "mirror_lookup")
+	}
+}
+
+// firstUnreplayed returns the index of the first step after the step changed that unchanged records do not pass, or -1.
+// A query may write, and a request for each record would defeat the step.
+func (g *generator) firstUnreplayed(changed int) int {
+	for i := changed + 1; i < len(g.m.Steps); i++ {
+		if lookup := g.m.Steps[i].Lookup; lookup != nil && lookup.Table == nil {
+			return i
+		}
+	}
+	return -1
 }
 
 // readsStep reports whether one of the paths has the field that a step adds.
@@ -90,7 +105,8 @@ func readsStep(paths []model.Path, name string) bool {
 }
 
 // checkExclusions rejects each step after the step changed that could exclude a record which counts as unchanged.
-// That record would not reach the step, so its row would remain.
+// On a node of an earlier release, that record would not reach the step, so its row would remain. It warns of an
+// exclusion that no node applies to unchanged records.
 func (g *generator) checkExclusions(changed int) {
 	compared := g.m.Steps[changed].Changed
 	for i := changed + 1; i < len(g.m.Steps); i++ {
@@ -100,6 +116,10 @@ func (g *generator) checkExclusions(changed int) {
 		if filters || skips {
 			g.fail(index("steps", i), "mirror_filter")
 		}
+	}
+	excludes := func(s model.Step) bool { return s.Filter != nil || s.Lookup != nil && s.Lookup.OnMissing == "skip" }
+	if at := g.firstUnreplayed(changed); at >= 0 && slices.ContainsFunc(g.m.Steps[at:], excludes) {
+		g.warn(index("steps", at), "mirror_lookup")
 	}
 }
 

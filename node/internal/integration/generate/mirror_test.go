@@ -15,6 +15,7 @@ func TestProblemsOfMirrorsAndEmptyValues(t *testing.T) {
 		changed = "{changed: {key: a}}"
 		lines   = "{changed: {key: [a, b]}}"
 		routed  = "{name: o, http: {method: POST}, when: {field: a, is: empty}},"
+		query   = "{name: l, lookup: {query: {sql: SELECT 1}}}"
 		partly  = "{changed: {key: a, compare: b}}"
 		filter  = "{filter: {any: [{field: a, is: empty}, {field: c, is: empty}]}}"
 	)
@@ -42,6 +43,10 @@ func TestProblemsOfMirrorsAndEmptyValues(t *testing.T) {
 		"opaque filter":       {steps: partly + ", {filter: {expression: record.c}}", code: "mirror_filter", want: true},
 		"filter on metadata":  {steps: changed + ", {filter: {field: $meta.file, is: empty}}", code: "mirror_filter", want: true},
 		"skipping lookup":     {steps: partly + ", {name: l, lookup: {query: {sql: SELECT 1}, on_missing: skip}}", code: "mirror_filter", want: true},
+		"skipping request":    {steps: changed + ", {name: l, lookup: {request: {path: /a}, on_missing: skip}}", code: "mirror_lookup", want: true},
+		"filter after query":  {steps: changed + "," + query + "," + filter, code: "mirror_lookup", want: true},
+		"filter before query": {steps: changed + "," + filter + "," + query, code: "mirror_lookup"},
+		"skipping table":      {steps: changed + ", {name: l, lookup: {table: {table: a}, on_missing: skip}}", code: "mirror_lookup"},
 		"header of lines":     {steps: lines, code: "mirror_repeats"},
 		"otherwise header":    {steps: lines, before: routed, when: "otherwise: true,", code: "mirror_repeats", want: true},
 		"row per record":      {steps: changed, before: routed, when: "otherwise: true,", code: "mirror_repeats"},

@@ -39,6 +39,8 @@ type mirrorArgs struct {
 	End      *textEnd                 `json:"end"`
 	Check    []absentRows             `json:"check"`
 	Removed  bool                     `json:"removed"`
+
+	Conflicting []string `json:"conflicting"` // with Removed
 }
 
 type mirrorStart struct {
@@ -57,7 +59,11 @@ func (l *Ledger) mirror(ctx context.Context, c *service.Call, args json.RawMessa
 	case err != nil:
 		return nil, err
 	case in.Start:
-		return l.startMirror(ctx, a)
+		out, err := l.startMirror(ctx, a)
+		if err == nil && !out.MayRemove {
+			err = l.notePartialWrite(ctx, a)
+		}
+		return out, err
 	case in.End != nil:
 		return nil, l.checkEnd(ctx, a, *in.End)
 	case a.mirror == nil:
@@ -74,10 +80,10 @@ func (l *Ledger) mirror(ctx context.Context, c *service.Call, args json.RawMessa
 	case in.Removed:
 		return nil, l.updateMirrorOf(ctx, a, func(s *mirrorState) {
 			s.Question, s.Repeatable, s.Baseline, s.Latest.Confirmed = nil, nil, nil, nil
-			s.Ends = a.mirror.ends
+			s.Ends, s.Conflicting = a.mirror.ends, in.Conflicting
 		})
 	}
-	return nil, l.noteWrite(ctx, a, in.Write)
+	return l.noteWrite(ctx, a, in.Write)
 }
 
 func (l *Ledger) updateMirrorOf(ctx context.Context, a *attempt, change func(*mirrorState)) error {
@@ -193,10 +199,24 @@ func (l *Ledger) holdMirror(ctx context.Context, a *attempt) (odb.Lease, error) 
 	return held, nil
 }
 
+// notePartialWrite precedes the writes of an attempt that removes no rows. Of many such attempts, only the first stores it.
+func (l *Ledger) notePartialWrite(ctx context.Context, a *attempt) error {
+	var stored mirrorState
+	if _, err := l.read(ctx, record.IntegrationMirror, digest(a.integration), &stored); err != nil {
+		return unavailable(err)
+	}
+	if stored.PartialWrite {
+		return nil
+	}
+	return l.updateMirrorOf(ctx, a, func(s *mirrorState) { s.PartialWrite = true })
+}
+
 // noteWrite makes an attempt's input the latest one, before its first write. That ends an earlier run's question.
-func (l *Ledger) noteWrite(ctx context.Context, a *attempt, rows rowCounts) error {
+// It returns the IDs of the stale tables.
+func (l *Ledger) noteWrite(ctx context.Context, a *attempt, rows rowCounts) (stale []string, err error) {
 	var ended *question
-	err := l.updateMirrorOf(ctx, a, func(s *mirrorState) {
+	err = l.updateMirrorOf(ctx, a, func(s *mirrorState) {
+		stale, s.PartialWrite = s.staleTables(rows), false
 		ended, s.Question, s.Repeatable = s.Question, nil, nil
 		if ended != nil && a.call.Job != nil {
 			s.Repeatable = &question{TableID: ended.TableID, Removal: integrations.Removal{ID: ended.ID, Absent: ended.Absent, At: ended.At}}
@@ -215,7 +235,7 @@ func (l *Ledger) noteWrite(ctx context.Context, a *attempt, rows rowCounts) erro
 		defer l.mu.Unlock()
 		l.superseded[ended.CID] = 0
 	}
-	return err
+	return stale, err
 }
 
 // fileSize returns the size of the file that is the input of a call, or 0.

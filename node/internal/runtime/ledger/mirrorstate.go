@@ -36,6 +36,23 @@ type mirrorState struct {
 	Baseline rowCounts `json:"baseline,omitempty"`
 	// Ends describes the input of the last removal.
 	Ends lineEnds `json:"ends,omitzero"`
+
+	// Conflicting has the IDs of the tables in which the records of that input disagreed about a row.
+	Conflicting []string `json:"conflicting,omitempty"`
+	// PartialWrite states that a run which removes no rows has started since the latest input.
+	PartialWrite bool `json:"partial_write,omitempty"`
+}
+
+// staleTables returns those of the tables that may differ from what the step changed remembers. Only a complete input
+// whose records agree rules that out, and only until another run writes.
+func (s *mirrorState) staleTables(tables rowCounts) []string {
+	stale := []string{}
+	for id := range tables {
+		if s.Baseline != nil || s.PartialWrite || slices.Contains(s.Conflicting, id) {
+			stale = append(stale, id)
+		}
+	}
+	return stale
 }
 
 // mirrorInput is the newest input that has started to write.

@@ -100,6 +100,8 @@ function inBatches(run: RunInfo, field: string, { params, each }: LookupOptions,
 /** Adds the matching row as `field`. With `each` and `onMissing: "skip"`, one element without a match skips the record. */
 export const lookup = (field: string, options: LookupOptions): Step => ({
   query: options.query,
+  replay: options.table && "reads",
+  skips: options.onMissing === "skip",
   start(run) {
     const { table, params, each, onMissing = "reject", onSeveral = "reject" } = options;
     const fields = run.preview ? undefined : options.fields;

@@ -1,15 +1,17 @@
 // Removes the rows of mirrored tables that a complete input lacks. The node decides whether a run may do so.
 import { type Ctx, hash, ServiceError, type SqlExecutor } from "@signalbox/sdk";
-import type { Comparison } from "./changed";
+import { type Comparison, remembers } from "./changed";
 import { Invalid } from "./errors";
 import type { Item } from "./item";
 import { entryOf } from "./meta";
 import { mirrorOperation } from "./node";
-import { conflictingOwners, type OwnedKeys } from "./sharedrows";
+import { rewriteRows } from "./rewrite";
+import { conflictingOwners, type RowWrite, type RowWrites } from "./sharedrows";
 import { Spool } from "./spool";
 import type { RemovalStatements } from "./statements";
 import { atomically, executorOf, inQueryTransaction } from "./transaction";
-import type { Batch, Data, Integration, Meta, RunInfo, TableWriter, Target, Writer } from "./types";
+import type { Batch, Data, Integration, Meta, RunInfo, Step, TableWriter, Target, Writer } from "./types";
+import { Replay, replayableSteps, type Replayed, withoutEffects } from "./unchanged";
 
 type KeysOf = (record: Data, meta: Meta, ctx: Ctx) => Data[];
 
@@ -43,39 +45,38 @@ interface Withheld {
 export type MirrorCall =
   /** Waits for other runs. Tests and trials return null. */
   | { start: true }
-  /** Precedes the first write, with the number of rows in each table. */
+  /** Precedes the first write, with the number of rows in each table. Returns the IDs of those that must be rewritten. */
   | { write: { [id: string]: number } }
   /** Precedes the last records of a text, and throws if it may be truncated. */
   | { end: { entry: string; terminated: boolean; table: string; content: string } }
   | { withhold: Withheld }
   /** Throws unless the rows may be removed now. */
   | { check: { id: string; table: string; absent: number; maxRemoved: number; examples: string[] }[] }
-  | { removed: true };
+  /** `conflicting` has the IDs of the tables in which records disagree about a row. */
+  | { removed: true; conflicting: string[] };
 
 interface Table {
   index: number;
+  target: Target;
   writer: TableWriter;
   mirroring: Mirroring;
-  /** Its results are provisional until an earlier target has responded. */
-  late: boolean;
   /** Whether the values of all records that write a row can be compared. */
   comparable: boolean;
-  /** Maps an unchanged record, if that is possible. */
-  mapUnchanged: Target["map"] | undefined;
-  /** The keys of the input, as parameters. */
+  /** Whether unchanged records can be mapped too, so that the table can be rewritten without the other targets. */
+  rewritable: boolean;
+  /** It may differ from what the step `changed` remembers. */
+  stale: boolean;
+  /** The keys of the input, as parameters, except those of the unchanged records in `writes`. */
   present: Spool<Data[]>;
-  /** Those of unchanged records instead, if each must have a row. */
-  skipped: Spool<OwnedKeys> | undefined;
-  /** Those in `present` whose records have passed the step `changed`. */
-  passed: Spool<OwnedKeys>;
+  /** Empty without the step `changed`. */
+  writes: RowWrites;
+  /** The IDs of the mapped records that it has not received. */
+  unwritten: Set<string>;
   /** The number of all its keys, including repeated ones. */
   count: number;
 }
 
 const defaultMaxRemoved = 50;
-
-/** Stands for the values of unchanged records that cannot be mapped. They were equal when the records were remembered. */
-const rememberedValues = "remembered";
 
 /** The database rejects a key of the input, so its row is unknown. */
 class UnreadableKey extends Error {}
@@ -88,12 +89,35 @@ function stepsPassed(stage: string): number {
   return stage.startsWith("steps.") ? Number(stage.slice("steps.".length)) : Infinity;
 }
 
-function addOwned({ rows, owners, values }: OwnedKeys, keys: Data[], owner: unknown[], written: string[]): void {
+/** `rows` count only if there is one for each key. */
+function addWrites(writes: RowWrite[], item: Item, keys: Data[], rows: Data[]): void {
   for (let i = 0; i < keys.length; i++) {
-    rows.push(keys[i]);
-    owners.push(owner);
-    values.push(written.length === keys.length ? written[i]! : null);
+    const write: RowWrite = { key: keys[i], owner: item.changedKey! };
+    if (rows.length === keys.length) write.row = rows[i];
+    if (!item.unchanged) write.id = item.id;
+    writes.push(write);
   }
+}
+
+/** Returns the later steps that unchanged records must pass: all for a table that needs them, or else up to the last that skips. */
+function stepsToReplay(integration: Integration, tables: Table[]): Step[] {
+  if (!remembers(integration)) return [];
+  const { steps } = replayableSteps(integration);
+  if (tables.some(({ rewritable, target }) => rewritable && !target.mapsUnchanged)) return steps;
+  return steps.slice(0, steps.findLastIndex(({ skips }) => skips) + 1);
+}
+
+function tablesOf(integration: Integration): Table[] {
+  const isStreamed = integration.steps?.some((step) => "groupBy" in step && step.streamed) === true;
+  const mapsAll = replayableSteps(integration).complete && !isStreamed;
+  return integration.targets.flatMap((target, index) => {
+    const { writer } = target;
+    if (!isMirror(writer)) return [];
+    const comparable = !target.late && !target.otherwise;
+    const rewritable = comparable && (target.mapsUnchanged === true || mapsAll);
+    // Only the first attempt of a run learns that a table is not stale.
+    return [{ index, target, writer, mirroring: writer.mirroring!, comparable, rewritable, stale: true, present: new Spool(), writes: new Spool(), unwritten: new Set(), count: 0 }];
+  });
 }
 
 /** The mirrored tables of one attempt. */
@@ -102,47 +126,39 @@ export class Mirror {
   content = "";
 
   private readonly tables: Table[];
+  private readonly laterSteps: Step[];
+  /** The keys, at the step `changed`, of the unchanged records that a later step excludes. */
+  private readonly excluded = new Spool<unknown[][]>();
   private counted: boolean;
   private withheld: Withheld | undefined;
   private anyRecord = false;
+  private anyUnchanged = false;
   private run!: RunInfo;
   private metaOf!: (item: Item) => Meta;
+  private replay: Replay | undefined;
+  private isolatedCtx!: Ctx;
 
-  private constructor(tables: Table[], counted: boolean) {
+  private constructor(tables: Table[], laterSteps: Step[], counted: boolean) {
     this.tables = tables;
+    this.laterSteps = laterSteps;
     this.counted = counted;
   }
 
   /** Returns undefined if the attempt removes no rows. Call it before the source is read. */
-  static start({ targets }: Integration): Mirror | undefined {
-    const tables: Table[] = [];
-    for (let index = 0; index < targets.length; index++) {
-      const { writer, late, otherwise, map, mapsUnchanged } = targets[index]!;
-      if (writer.kind !== "table" || !writer.mirroring) continue;
-      // An unchanged record is not routed, so it may belong to another target than `otherwise`.
-      const skipped = otherwise ? undefined : new Spool<OwnedKeys>();
-      tables.push({
-        index,
-        writer,
-        mirroring: writer.mirroring,
-        late: late !== undefined,
-        comparable: !late && !otherwise,
-        mapUnchanged: mapsUnchanged ? map : undefined,
-        present: new Spool(),
-        skipped,
-        passed: new Spool(),
-        count: 0,
-      });
-    }
-    if (tables.length === 0) return undefined;
+  static start(integration: Integration): Mirror | undefined {
+    if (!integration.targets.some(({ writer }) => isMirror(writer))) return undefined;
     const started = mirrorOperation({ start: true }) as { mayRemove: boolean; counted: boolean } | null;
-    return started?.mayRemove ? new Mirror(tables, started.counted) : undefined;
+    if (!started?.mayRemove) return undefined;
+    const tables = tablesOf(integration);
+    return new Mirror(tables, stepsToReplay(integration, tables), started.counted);
   }
 
   /** Call it before the first batch. `run` has the transaction of a job's query. */
   open(run: RunInfo, metaOf: (item: Item) => Meta): void {
     this.run = run;
     this.metaOf = metaOf;
+    this.isolatedCtx = withoutEffects(run.ctx);
+    if (this.laterSteps.length > 0) this.replay = new Replay(run, this.laterSteps, metaOf);
   }
 
   /** Call it for each batch of the source, before `checkEnd`. */
@@ -154,27 +170,21 @@ export class Mirror {
   observe(items: Item[]): void {
     this.anyRecord ||= items.length > 0;
     if (!this.counted && items.some((item) => item.results !== undefined || item.unchanged)) this.count();
-    for (const [place, table] of this.tables.entries()) {
-      if (this.withheld) return;
-      const rows: Data[] = [];
-      const skipped: OwnedKeys = { rows: [], owners: [], values: [] };
-      const passed: OwnedKeys = { rows: [], owners: [], values: [] };
-      for (let i = 0, n = items.length; i < n; i++) {
-        const item = items[i]!;
-        const known = item.unchanged && table.skipped && item.mirrorKeys![place];
-        if (known) {
-          addOwned(skipped, known, item.changedKey!, this.writtenValues(table, item, known));
-          continue;
-        }
-        const own = item.results && !table.late ? item.results[table.index]! : this.unmappedKeys(table.mirroring, item);
-        for (let j = 0; j < own.length; j++) rows.push(own[j]);
-        const keys = item.mirrorKeys?.[place];
-        if (keys && item.results && own.length > 0) addOwned(passed, keys, item.changedKey!, this.writtenValues(table, item, keys));
-      }
-      if (rows.length > 0) table.present.add(table.mirroring.statements.bind(rows));
-      if (skipped.rows.length > 0) table.skipped!.add(skipped);
-      if (passed.rows.length > 0) table.passed.add(passed);
-      table.count += rows.length + skipped.rows.length;
+    if (this.withheld) return;
+    this.anyUnchanged ||= items.some((item) => item.unchanged);
+    const replayed = this.replay?.run(items);
+    const included = replayed?.excluded.size ? items.filter((item) => !replayed.excluded.has(item)) : items;
+    if (included !== items) this.excluded.add([...replayed!.excluded].map((item) => item.changedKey!));
+    for (let place = 0; place < this.tables.length; place++) this.observeTable(place, included, replayed);
+  }
+
+  /** Notes the outcomes of records that have passed all targets, or were rejected. */
+  settle(items: Item[]): void {
+    for (let i = 0, n = items.length; i < n; i++) {
+      const item = items[i]!;
+      if (!item.problem && !item.listed) continue;
+      if (!item.results || !item.mirrorKeys) continue;
+      for (const { target, unwritten } of this.tables) if (!item.delivered?.includes(target.name)) unwritten.add(item.id);
     }
   }
 
@@ -191,14 +201,49 @@ export class Mirror {
   /** Removes the absent rows, in one transaction per connection, and returns their number. The input must be complete. */
   removeAbsent(comparison: Comparison | undefined): number {
     if (!this.anyRecord) this.withheld = { reason: "empty" };
+    // Before the removal, because a stale row can refer to an absent one.
+    if (!this.withheld) for (const table of this.tables) if (table.stale) this.rewrite(table, comparison);
     let removed = 0;
+    const conflicting = new Set<Table>();
     // Lines are listed after their header, and must be removed before it.
     const tables = [...this.tables].reverse();
     for (const connection of new Set(tables.map(({ writer }) => writer.connection))) {
-      if (!this.withheld) removed += this.removeFrom(tables.filter(({ writer }) => writer.connection === connection), comparison);
+      if (!this.withheld) removed += this.removeFrom(tables.filter(({ writer }) => writer.connection === connection), comparison, conflicting);
     }
-    mirrorOperation(this.withheld ? { withhold: this.withheld } : { removed: true });
+    for (const table of this.tables) if (conflicting.has(table) && !table.stale) this.rewrite(table, comparison);
+    mirrorOperation(this.withheld ? { withhold: this.withheld } : { removed: true, conflicting: [...conflicting].map(({ mirroring }) => mirroring.id) });
     return removed;
+  }
+
+  private observeTable(place: number, items: Item[], replayed: Replayed | undefined): void {
+    const table = this.tables[place]!;
+    const { index, mirroring, target: { late, otherwise } } = table;
+    const present: Data[] = [];
+    const writes: RowWrite[] = [];
+    for (let i = 0, n = items.length; i < n; i++) {
+      const item = items[i]!;
+      const keys = item.mirrorKeys?.[place];
+      // An unchanged record is not routed, so it may belong to another target than `otherwise`.
+      if (keys && item.unchanged && !otherwise) {
+        addWrites(writes, item, keys, this.mapUnchanged(table, item, replayed));
+        table.count += keys.length;
+        continue;
+      }
+      const own = item.results && !late ? item.results[index]! : this.unmappedKeys(mirroring, item);
+      for (let j = 0; j < own.length; j++) present.push(own[j]);
+      if (keys && item.results && own.length > 0) addWrites(writes, item, keys, table.comparable ? own : []);
+    }
+    if (present.length > 0) table.present.add(mirroring.statements.bind(present));
+    if (writes.length > 0) table.writes.add(writes);
+    table.count += present.length;
+  }
+
+  /** Writes the rows of all records in their order, as an input without the step `changed` would. Other targets get nothing. */
+  private rewrite({ writer, writes, unwritten, rewritable }: Table, comparison: Comparison | undefined): void {
+    if (!rewritable || !this.anyUnchanged) return;
+    const isDue = ({ row, id }: RowWrite): boolean => row !== undefined && (id === undefined || !unwritten.has(id));
+    // The next run passes a forgotten record, and reports why the table rejects it.
+    for (const batch of writes.values()) comparison?.forget(rewriteRows(this.run, writer, batch.filter(isDue)));
   }
 
   private count(): void {
@@ -208,7 +253,8 @@ export class Mirror {
       if (!inQueryTransaction(run, writer.connection)) writer.prepare?.(run);
       rows[mirroring.id] = countOf(executorOf(run, writer.connection), mirroring.statements.countAll);
     }
-    mirrorOperation({ write: rows });
+    const stale = mirrorOperation({ write: rows }) as string[];
+    for (const table of this.tables) table.stale = stale.includes(table.mirroring.id);
     this.counted = true;
   }
 
@@ -227,34 +273,40 @@ export class Mirror {
     return [];
   }
 
-  /** Returns what a record writes to the row of each of its keys, or nothing if that cannot be compared. */
-  private writtenValues({ index, mirroring, comparable, mapUnchanged }: Table, item: Item, keys: Data[]): string[] {
-    if (!comparable) return [];
-    if (item.results) return item.results[index]!.map(mirroring.valuesOf);
+  /** Returns the rows of an unchanged record, or none if it cannot be mapped. */
+  private mapUnchanged({ target, rewritable }: Table, item: Item, replayed: Replayed | undefined): Data[] {
+    if (!rewritable) return [];
+    const record: Data = replayed && !target.mapsUnchanged ? replayed.records.get(item) : item.record;
     try {
-      if (mapUnchanged) return mapUnchanged(item.record, this.metaOf(item), this.run.ctx).map(mirroring.valuesOf);
+      return record === undefined ? [] : target.map(record, this.metaOf(item), this.isolatedCtx);
     } catch (error) {
       if (!(error instanceof Invalid)) throw error;
+      return [];
     }
-    return keys.map(() => rememberedValues);
   }
 
-  /** Returns the keys that the step `changed` must not remember, because another record writes other values to their row. */
-  private conflictingOwners(tx: SqlExecutor, { mirroring, passed, skipped, count }: Table, absent: number): unknown[][] {
+  /** Returns the keys, at the step `changed`, of the records that disagree about a row. */
+  private conflictingOwners(tx: SqlExecutor, { mirroring, writes, comparable, count }: Table, absent: number): unknown[][] {
     const hasRowPerKey = countOf(tx, mirroring.statements.countAll) - absent === count;
-    return hasRowPerKey ? [] : conflictingOwners(tx, this.run.records, mirroring, skipped ? [passed, skipped] : [passed]);
+    return hasRowPerKey ? [] : conflictingOwners(tx, this.run.records, mirroring, writes, comparable);
   }
 
-  private removeFrom(tables: Table[], comparison: Comparison | undefined): number {
+  /** Adds the tables to `conflicting` that only a rewrite can correct. */
+  private removeFrom(tables: Table[], comparison: Comparison | undefined, conflicting: Set<Table>): number {
     this.requireCounted();
     let removed = 0;
     let current = tables[0]!;
     try {
       atomically(this.run, current.writer.connection, (tx) => {
         const check = tables.map((table) => findAbsent(tx, table, comparison));
-        if (comparison) for (const [i, table] of tables.entries()) comparison.forget(this.conflictingOwners(tx, table, check[i]!.absent));
+        for (const [i, table] of tables.entries()) {
+          const owners = comparison ? this.conflictingOwners(tx, table, check[i]!.absent) : [];
+          if (!table.rewritable) comparison?.forget(owners);
+          else if (owners.length > 0) conflicting.add(table);
+        }
         mirrorOperation({ check });
         comparison?.forgetAbsent();
+        for (const owners of this.excluded.drain()) comparison?.forget(owners);
         for (const [i, table] of tables.entries()) {
           current = table;
           if (check[i]!.absent > 0) removed += tx.exec(table.mirroring.statements.removeAbsent).affected;
@@ -286,22 +338,23 @@ export function checkEnd({ targets }: Integration, { end, file = "" }: Batch, mi
 }
 
 /** Lists the rows of unchanged records, and returns the owners of those that the table lacks. Listing one twice is harmless. */
-function listSkipped(tx: SqlExecutor, statements: RemovalStatements, { rows, owners }: Omit<OwnedKeys, "values">): unknown[][] {
-  const { affected } = tx.execMany(statements.addPresent, statements.bind(rows));
-  if (affected >= rows.length) return [];
-  if (affected === 0) return owners;
-  const part = (start: number, end?: number): unknown[][] => listSkipped(tx, statements, { rows: rows.slice(start, end), owners: owners.slice(start, end) });
-  return part(0, rows.length >> 1).concat(part(rows.length >> 1));
+function listSkipped(tx: SqlExecutor, statements: RemovalStatements, writes: RowWrite[]): unknown[][] {
+  if (writes.length === 0) return [];
+  const { affected } = tx.execMany(statements.addPresent, statements.bind(writes.map(({ key }) => key)));
+  if (affected >= writes.length) return [];
+  if (affected === 0) return writes.map(({ owner }) => owner);
+  const middle = writes.length >> 1;
+  return listSkipped(tx, statements, writes.slice(0, middle)).concat(listSkipped(tx, statements, writes.slice(middle)));
 }
 
 /** Lists the table's rows that the input has, and describes the others. An unchanged record without a row is forgotten. */
-function findAbsent(tx: SqlExecutor, { writer, mirroring, present, skipped }: Table, comparison: Comparison | undefined): Extract<MirrorCall, { check: unknown }>["check"][number] {
+function findAbsent(tx: SqlExecutor, { writer, mirroring, present, writes }: Table, comparison: Comparison | undefined): Extract<MirrorCall, { check: unknown }>["check"][number] {
   const { id, statements, maxRemoved = defaultMaxRemoved } = mirroring;
   tx.exec(statements.dropPresent);
   tx.exec(statements.createPresent);
   try {
     for (const keys of present.drain()) tx.execMany(statements.addPresent, keys);
-    for (const batch of skipped?.values() ?? []) comparison?.forget(listSkipped(tx, statements, batch));
+    for (const batch of writes.values()) comparison?.forget(listSkipped(tx, statements, batch.filter((write) => write.id === undefined)));
   } catch (error) {
     throw writer.rejection(error) === undefined ? error : new UnreadableKey();
   }

@@ -101,7 +101,7 @@ class Attempt {
 
   private process(input: unknown): void {
     const { info, integration } = this;
-    if (!this.resend) this.mirror = Mirror.start(integration);
+    this.mirror = Mirror.start(integration);
     if (this.resend) {
       const { record, resend } = parseResent(info, input, this.resend.state as ResendState);
       this.processRecords(info, () => [resentBatch(record, info.meta.line)], resend);
@@ -200,6 +200,7 @@ class Attempt {
     const finished = this.delivery.defer(items);
     this.account.settle(finished, items.length - finished.length);
     this.reopened?.settle(finished);
+    this.mirror?.settle(finished);
     this.writeLog.endBatch(this.account.counts.rejected > 0, finished);
     const invalid = invalidOf(this.open);
     if (invalid[0]) throw new Invalid(describe(this.account.rejectionOf(invalid[0])) + (invalid.length > 1 ? ` (and ${invalid.length - 1} more)` : ""));

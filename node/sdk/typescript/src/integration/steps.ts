@@ -4,6 +4,8 @@ import type { Data, Meta, Step } from "./types";
 
 /** Skips the records for which `test` is false. */
 export const filter = (test: (record: Data, meta: Meta, ctx: Ctx) => boolean): Step => ({
+  replay: "computes",
+  skips: true,
   start: ({ ctx }) => (record, meta) => (test(record, meta, ctx) ? record : undefined),
 });
 
@@ -24,6 +26,7 @@ export function addField(record: Data, each: readonly (string | 0)[] | undefined
 
 /** Adds a field to the record, or to each element of one of its lists. */
 export const compute = (name: string, value: (record: Data, meta: Meta, ctx: Ctx, item: Data) => unknown, each?: readonly (string | 0)[]): Step => ({
+  replay: "computes",
   start({ ctx }) {
     if (each === undefined) return (record, meta) => withField(record, name, value(record, meta, ctx, record));
     return (record, meta) => addField(record, each, name, (item) => value(record, meta, ctx, item));

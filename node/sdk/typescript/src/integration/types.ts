@@ -96,6 +96,10 @@ export type Transform = ((record: Data, meta: Meta) => Data) & {
 export interface Step {
   /** The statement that it runs. If that writes on the connection of a job's query, it is committed after delivery. */
   query?: { connection: string; sql: string } | undefined;
+  /** Set if it has no effect, so that a mirror may run it for unchanged records. It then only computes, or reads a table. */
+  replay?: "computes" | "reads" | undefined;
+  /** Whether it can skip a record. */
+  skips?: boolean;
   start(run: RunInfo): Transform;
 }
 
