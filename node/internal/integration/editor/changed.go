@@ -14,10 +14,12 @@ import (
 // onlyChanges makes the gallery's job that sends only what changed.
 func onlyChanges(m *model.Model) { m.Steps = []model.Step{{Changed: &model.Changed{}}} }
 
-// oncePerCrossing makes the gallery's job that sends one mail when a value rises above a limit.
+// oncePerCrossing makes the gallery's job that sends one mail when a value rises above a limit. The first filter
+// skips an empty reading, which would otherwise count as a return below the limit.
 func oncePerCrossing(m *model.Model) {
 	state := &model.Value{Op: "if", If: &model.Condition{Is: "greater", Type: "decimal"}, Args: []model.Value{{Constant: "above"}, {Constant: "below"}}}
 	m.Steps = []model.Step{
+		{Filter: &model.Condition{Is: "not_empty"}},
 		{Name: "limit", Compute: state},
 		{Changed: &model.Changed{Compare: []string{"$limit"}}},
 		{Filter: &model.Condition{Field: "$limit", Is: "equal", Value: "above"}},
