@@ -1,5 +1,5 @@
 // The step that skips unchanged records. The node computes their digests, and remembers those that were delivered.
-import { Invalid } from "./errors";
+import { Invalid, NotSingle } from "./errors";
 import { type Item, problemOf } from "./item";
 import type { Mirroring } from "./mirror";
 import { memory } from "./node";
@@ -155,10 +155,15 @@ export class Comparison {
         item.unchanged = true;
         valid[count++] = item;
       } catch (error) {
-        this.reject(item, error);
+        this.reject(item, this.namingKey(error));
       }
     }
     return { valid, rows };
+  }
+
+  /** Adds the names of the key's fields to an error of `read`, which requires a single value only of those. */
+  private namingKey(error: unknown): unknown {
+    return error instanceof NotSingle ? new Invalid(`${this.options.key.join(" or ")}: ${error.message}`) : error;
   }
 
   /** Compares the keys of an item's rows too. If only they changed, a mirror would remove the old rows and lack the new ones. */

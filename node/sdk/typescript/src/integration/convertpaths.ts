@@ -1,6 +1,6 @@
 /** Reads values from records, and checks their shape. An empty value is undefined. */
 import { shown } from "./confidential";
-import { Invalid, ShapeChanged } from "./errors";
+import { Invalid, NotSingle, ShapeChanged } from "./errors";
 import { hl7Field, hl7Segments } from "./hl7segments";
 import type { Data } from "./types";
 
@@ -89,7 +89,7 @@ export function textOf(value: unknown, label: string): string | undefined {
   // An XML element with attributes has its text in #text.
   if (!isArray(value) && Object.keys(value).every((name) => name[0] === "@" || name[0] === "#")) return textOf(value["#text"], label);
   const found = isArray(value) ? `a list of ${value.length}` : `the fields ${shown(Object.keys(value).slice(0, 10).join(", "))}`;
-  throw new Invalid(`${label && `${label}: `}expected a single value, but found ${found}`);
+  throw new NotSingle(`${label && `${label}: `}expected a single value, but found ${found}`);
 }
 
 /** A single value as trimmed text. */

@@ -4,6 +4,9 @@ export class Invalid extends Error {}
 /** Fails a job's run without a retry. */
 export class Unrecoverable extends Invalid {}
 
+/** Rejects a record that has a list or fields instead of a single value. */
+export class NotSingle extends Invalid {}
+
 /** Rejects a record that lacks expected fields. */
 export class ShapeChanged extends Invalid {
   readonly fields: readonly string[];
