@@ -168,9 +168,13 @@ func mirrorQuery(s *site, db database) {
 	first := m.asked(integrations.RemovalTooMany, 3)
 	s.runJob()
 	s.equal("the ID of the same question", m.asked(integrations.RemovalTooMany, 3).ID, first.ID)
-	// The source loses another row before the confirmation.
-	s.exec(db, "DELETE FROM mirror_source WHERE sku = 1")
+	// Before the confirmation, the source comes to lack as many rows, but other ones.
+	s.exec(db, "UPDATE mirror_source SET sku = 2 WHERE sku = 1")
 	m.confirm(first, integrations.RunFailed)
+	second := *m.awaitTodo(todo.KindRemoval)[0].Removal
+	s.equal("the question is new", second.ID != first.ID, true)
+	s.exec(db, "DELETE FROM mirror_source WHERE sku = 2")
+	m.confirm(second, integrations.RunFailed)
 	m.has("1 2 3 4 5")
 	m.confirm(*m.awaitTodo(todo.KindRemoval)[0].Removal, integrations.RunDone)
 	m.has("5")

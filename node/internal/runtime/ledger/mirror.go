@@ -79,7 +79,8 @@ func (l *Ledger) mirror(ctx context.Context, c *service.Call, args json.RawMessa
 		return nil, l.checkRemoval(ctx, a, in.Check)
 	case in.Removed:
 		return nil, l.updateMirrorOf(ctx, a, func(s *mirrorState) {
-			s.Question, s.Repeatable, s.Baseline, s.Latest.Confirmed = nil, nil, nil, nil
+			s.endQuestion()
+			s.Baseline = nil
 			s.Ends, s.Conflicting = a.mirror.ends, in.Conflicting
 		})
 	}
@@ -219,7 +220,7 @@ func (l *Ledger) noteWrite(ctx context.Context, a *attempt, rows rowCounts) (sta
 		stale, s.PartialWrite = s.staleTables(rows), false
 		ended, s.Question, s.Repeatable = s.Question, nil, nil
 		if ended != nil && a.call.Job != nil {
-			s.Repeatable = &question{TableID: ended.TableID, Removal: integrations.Removal{ID: ended.ID, Absent: ended.Absent, At: ended.At}}
+			s.Repeatable = &question{TableID: ended.TableID, Digest: ended.Digest, Removal: integrations.Removal{ID: ended.ID, Absent: ended.Absent, At: ended.At}}
 		}
 		s.Latest = mirrorInput{Run: a.ID, Time: a.mirror.time, Size: a.mirror.size, Rows: rows}
 		baseline := maps.Clone(rows)

@@ -43,6 +43,12 @@ type mirrorState struct {
 	PartialWrite bool `json:"partial_write,omitempty"`
 }
 
+// endQuestion also withdraws the confirmations of the latest run.
+func (s *mirrorState) endQuestion() {
+	s.Question, s.Repeatable = nil, nil
+	s.Latest.Confirmed, s.Latest.ConfirmedDigests = nil, nil
+}
+
 // staleTables returns those of the tables that may differ from what the step changed remembers. Only a complete input
 // whose records agree rules that out, and only until another run writes.
 func (s *mirrorState) staleTables(tables rowCounts) []string {
@@ -62,11 +68,15 @@ type mirrorInput struct {
 	Size      int64     `json:"size,omitempty"` // of a file
 	Rows      rowCounts `json:"rows"`           // before its first write
 	Confirmed rowCounts `json:"confirmed,omitempty"`
+
+	// ConfirmedDigests identifies the rows that Confirmed counts, by the ID of their table.
+	ConfirmedDigests map[string]string `json:"confirmed_digests,omitempty"`
 }
 
 type question struct {
 	integrations.Removal
 	TableID string `json:"table_id"`
+	Digest  string `json:"digest,omitempty"` // of the absent keys
 	Service string `json:"service"`
 	Channel string `json:"channel,omitempty"`
 }
@@ -165,7 +175,7 @@ func (l *Ledger) decide(ctx context.Context, integration, id string, change func
 	return asked, err
 }
 
-// ConfirmRemoval lets the run that has asked a question remove about that many rows when it is resent. The
+// ConfirmRemoval lets the run that has asked a question remove those rows when it is resent. The
 // error is Conflict if the question is no longer open.
 func (l *Ledger) ConfirmRemoval(ctx context.Context, integration, id string) (integrations.Removal, error) {
 	return l.decide(ctx, integration, id, func(s *mirrorState) {
@@ -173,12 +183,16 @@ func (l *Ledger) ConfirmRemoval(ctx context.Context, integration, id string) (in
 		maps.Copy(confirmed, s.Latest.Confirmed)
 		confirmed[s.Question.TableID] = s.Question.Absent
 		s.Latest.Confirmed, s.Question.Confirmed = confirmed, true
+		if s.Latest.ConfirmedDigests == nil {
+			s.Latest.ConfirmedDigests = map[string]string{}
+		}
+		s.Latest.ConfirmedDigests[s.Question.TableID] = s.Question.Digest
 	})
 }
 
 // DeclineRemoval ends a question, and withdraws the confirmations of its run. Errors are as in [Ledger.ConfirmRemoval].
 func (l *Ledger) DeclineRemoval(ctx context.Context, integration, id string) (integrations.Removal, error) {
-	return l.decide(ctx, integration, id, func(s *mirrorState) { s.Latest.Confirmed, s.Question, s.Repeatable = nil, nil, nil })
+	return l.decide(ctx, integration, id, (*mirrorState).endQuestion)
 }
 
 // discardSuperseded resolves the failed messages whose question a later run has ended. They have delivered all

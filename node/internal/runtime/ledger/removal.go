@@ -15,7 +15,7 @@ import (
 const (
 	maxExamples     = 5
 	maxExampleBytes = 200
-	// confirmedMargin is the percentage by which a removal may exceed the confirmed count. A job reads its source again.
+	// confirmedMargin is the percentage by which a removal may exceed a count that an earlier release has confirmed.
 	confirmedMargin = 10
 )
 
@@ -26,17 +26,25 @@ type absentRows struct {
 	Absent     int64    `json:"absent"`
 	MaxRemoved int64    `json:"maxRemoved"` // in percent
 	Examples   []string `json:"examples"`
+	Digest     string   `json:"digest"` // of their keys
+}
+
+// isConfirmed reports whether a user has confirmed the removal of these rows. An earlier release stores only their count.
+func (in mirrorInput) isConfirmed(t absentRows) bool {
+	if confirmed := in.ConfirmedDigests[t.ID]; confirmed != "" {
+		return confirmed == t.Digest
+	}
+	return t.Absent*100 <= in.Confirmed[t.ID]*(100+confirmedMargin)
 }
 
 // reasonToAsk returns a reason of [integrations.Removal], or "" if the rows may be removed.
 func (s *mirrorState) reasonToAsk(t absentRows) string {
-	confirmed := s.Latest.Confirmed[t.ID]
 	rows, known := s.Baseline[t.ID]
 	if !known {
 		rows = s.Latest.Rows[t.ID]
 	}
 	switch {
-	case t.Absent*100 <= confirmed*(100+confirmedMargin):
+	case s.Latest.isConfirmed(t):
 		return ""
 	case t.MaxRemoved < 100 && t.Absent*100 > rows*t.MaxRemoved:
 		return integrations.RemovalTooMany
@@ -72,12 +80,12 @@ func (l *Ledger) checkRemoval(ctx context.Context, a *attempt, tables []absentRo
 }
 
 func (l *Ledger) newQuestion(a *attempt, s *mirrorState, t absentRows, reason string) *question {
-	q := &question{TableID: t.ID, Service: a.origin.Service, Channel: a.origin.Channel}
+	q := &question{TableID: t.ID, Digest: t.Digest, Service: a.origin.Service, Channel: a.origin.Channel}
 	q.Removal = integrations.Removal{
 		ID: digest(odb.NewID())[:8], Reason: reason, Table: t.Table, Rows: max(s.Latest.Rows[t.ID], t.Absent), Absent: t.Absent,
 		File: a.file, CID: a.origin.CID, At: l.cfg.Now().UTC(),
 	}
-	if earlier := cmp.Or(s.Question, s.Repeatable); earlier != nil && earlier.TableID == t.ID && earlier.Absent == t.Absent {
+	if earlier := cmp.Or(s.Question, s.Repeatable); earlier != nil && earlier.TableID == t.ID && earlier.Absent == t.Absent && earlier.Digest == t.Digest {
 		q.ID, q.At = earlier.ID, earlier.At
 	}
 	if l.mayShowKeys(q.Channel, t.Examples) {

@@ -5,6 +5,7 @@ import { Invalid } from "./errors";
 import type { Item } from "./item";
 import { entryOf } from "./meta";
 import { mirrorOperation } from "./node";
+import { select } from "./query";
 import { rewriteRows } from "./rewrite";
 import { conflictingOwners, type RowWrite, type RowWrites } from "./sharedrows";
 import { Spool } from "./spool";
@@ -51,7 +52,7 @@ export type MirrorCall =
   | { end: { entry: string; terminated: boolean; table: string; content: string } }
   | { withhold: Withheld }
   /** Throws unless the rows may be removed now. */
-  | { check: { id: string; table: string; absent: number; maxRemoved: number; examples: string[] }[] }
+  | { check: { id: string; table: string; absent: number; maxRemoved: number; examples: string[]; digest: string }[] }
   /** `conflicting` has the IDs of the tables in which records disagree about a row. */
   | { removed: true; conflicting: string[] };
 
@@ -77,6 +78,7 @@ interface Table {
 }
 
 const defaultMaxRemoved = 50;
+const maxExamples = 5;
 
 /** The database rejects a key of the input, so its row is unknown. */
 class UnreadableKey extends Error {}
@@ -360,9 +362,20 @@ function findAbsent(tx: SqlExecutor, { writer, mirroring, present, writes }: Tab
   }
   for (const sql of statements.indexPresent) tx.exec(sql);
   const absent = countOf(tx, statements.countAbsent);
-  const rows: Data[] = absent === 0 ? [] : tx.query(statements.listAbsent);
-  const examples = rows.map((row) => Object.values(row as object).map((value) => String(value ?? "NULL")).join(", "));
-  return { id, table: writer.table!, absent, maxRemoved, examples };
+  const described = absent === 0 ? { examples: [], digest: "" } : describeAbsent(tx, statements);
+  return { id, table: writer.table!, absent, maxRemoved, ...described };
+}
+
+/** Returns the first keys of the absent rows, and a digest of all, to which a confirmation is bound. */
+function describeAbsent(tx: SqlExecutor, { listAbsent }: RemovalStatements): { examples: string[]; digest: string } {
+  const textOf = (row: object): string => Object.values(row).map((value) => String(value ?? "NULL")).join(", ");
+  let examples: string[] | undefined;
+  let digest = "";
+  for (const rows of select(tx, listAbsent, {}, 1000)) {
+    examples ??= rows.slice(0, maxExamples).map(textOf);
+    digest = hash("sha256", digest + JSON.stringify(rows));
+  }
+  return { examples: examples ?? [], digest };
 }
 
 /** Explains an error that the rows have caused. */

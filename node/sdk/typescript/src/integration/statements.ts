@@ -46,6 +46,7 @@ export interface RemovalStatements {
   /** Returns the query, with its parameters, for the stored key that matches that of a row. */
   find: (row: Data) => [string, Data];
   countAbsent: string;
+  /** Returns the keys of all absent rows, sorted. */
   listAbsent: string;
   removeAbsent: string;
 }
@@ -164,7 +165,7 @@ export class Statements {
       indexPresent: indexes[driver] ?? [],
       find: (row) => [`${select} WHERE ${this.#match()}`, this.bind([row])[0]],
       countAbsent: `SELECT COUNT(*) AS n ${absent}`,
-      listAbsent: `SELECT ${this.#names(this.#key)} ${absent} LIMIT 5`,
+      listAbsent: `SELECT ${this.#names(this.#key)} ${absent} ORDER BY ${this.#names(this.#key)}`,
       removeAbsent: `DELETE ${absent}`,
     };
   }

@@ -1,0 +1,18 @@
+package ledger
+
+import (
+	"encoding/json"
+	"testing"
+)
+
+func TestConfirmationOfAnEarlierRelease(t *testing.T) {
+	var s mirrorState
+	if err := json.Unmarshal([]byte(`{"latest": {"run": "a", "rows": {"t": 12}, "confirmed": {"t": 10}}}`), &s); err != nil {
+		t.Fatal(err)
+	}
+	for absent, asks := range map[int64]bool{10: false, 12: true} {
+		if reason := s.reasonToAsk(absentRows{ID: "t", Absent: absent, MaxRemoved: 50, Digest: "d"}); (reason != "") != asks {
+			t.Errorf("%d rows: got %q; want a question: %t", absent, reason, asks)
+		}
+	}
+}
