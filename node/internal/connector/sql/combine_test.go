@@ -448,6 +448,29 @@ func postgresHiddenCatalog(t *testing.T, db *database) {
 	}))
 }
 
+// mysqlTriggerPrivilege combines rows only once the user could see a trigger.
+func mysqlTriggerPrivilege(t *testing.T, db *database) {
+	admin := db.rig(t, "")
+	asRoot := strings.NewReplacer(`"username":"`+db.server.User, `"username":"root`, `"password":{"ref":"env:PW"},`, "")
+	admin.Put(connectortest.Specs{"db": asRoot.Replace(serverSpec("mysql", db.server, ""))})
+	admin.execAll("drop table TBL", "create table TBL (k integer primary key)",
+		"create user loader identified by '"+db.server.Password+"'", "grant select, insert on TBL to loader")
+	spec := strings.Replace(serverSpec("mysql", db.server, oneConnection), `"username":"`+db.server.User, `"username":"loader`, 1)
+	for i, want := range []int{128, 1} {
+		r := db.rig(t, "")
+		r.table = admin.table
+		r.Put(connectortest.Specs{"db": spec})
+		r.ok(r.call(func(c *sdk.Ctx) error {
+			result := r.load(c, targetOf("mysql", "insert", nil), numbered(128*i, 128), true)
+			if n := r.inserts(c); n != want {
+				t.Errorf("%s with %d statements, want %d", result, n, want)
+			}
+			return nil
+		}))
+		admin.execAll("grant trigger on TBL to loader")
+	}
+}
+
 func TestCombinedRowsInSQLite(t *testing.T) {
 	t.Parallel()
 	combinedLikeSingle(t, &database{driver: "sqlite"})
@@ -465,6 +488,7 @@ func TestCombinedRows(t *testing.T) {
 			t.Run("pause", func(t *testing.T) { combiningPauses(t, db) })
 			t.Run("deadlock", func(t *testing.T) { combinedDeadlock(t, db) })
 			if driver == "mysql" {
+				t.Run("hidden triggers", func(t *testing.T) { mysqlTriggerPrivilege(t, db) })
 				return
 			}
 			t.Run("hidden catalog", func(t *testing.T) { postgresHiddenCatalog(t, db) })

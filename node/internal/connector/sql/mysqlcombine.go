@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"math/bits"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -16,16 +17,26 @@ const (
 
 // mysqlInspection returns a row for an InnoDB table without triggers or a foreign key to itself. Other
 // engines cannot undo a failed statement. Without a strict mode, a statement with several rows would
-// store a default for a NULL that a single row may not have.
+// store a default for a NULL that a single row may not have. The same happens after a trigger has written
+// to a table of another engine. Triggers are hidden from a user without the TRIGGER privilege, so that is required.
 const mysqlInspection = `SELECT @@max_allowed_packet, COALESCE((
-	SELECT column_name FROM information_schema.columns WHERE table_schema = {schema} AND table_name = ? AND extra LIKE '%auto_increment%'
+	SELECT column_name FROM information_schema.columns WHERE table_schema = {schema} AND table_name = {table} AND extra LIKE '%auto_increment%'
 ), '') FROM information_schema.tables
-WHERE table_schema = {schema} AND table_name = ? AND table_type = 'BASE TABLE' AND engine = 'InnoDB' AND @@sql_mode LIKE '%STRICT%'
-	AND NOT EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_object_schema = {schema} AND event_object_table = ?)
+WHERE table_schema = {schema} AND table_name = {table} AND table_type = 'BASE TABLE' AND engine = 'InnoDB' AND @@sql_mode LIKE '%STRICT%'
+	AND NOT EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_object_schema = {schema} AND event_object_table = {table})
 	AND NOT EXISTS (
 		SELECT 1 FROM information_schema.referential_constraints
-		WHERE constraint_schema = {schema} AND table_name = ? AND referenced_table_name = table_name
+		WHERE constraint_schema = {schema} AND table_name = {table} AND referenced_table_name = table_name
+	)
+	AND CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''') IN (
+		SELECT grantee FROM information_schema.user_privileges WHERE privilege_type = 'TRIGGER'
+		UNION ALL SELECT grantee FROM information_schema.schema_privileges
+		WHERE privilege_type = 'TRIGGER' AND {schema} LIKE table_schema
+		UNION ALL SELECT grantee FROM information_schema.table_privileges
+		WHERE privilege_type = 'TRIGGER' AND table_schema = {schema} AND table_name = {table}
 	)`
+
+var catalogNames = regexp.MustCompile(`\{(schema|table)\}`)
 
 // mysqlCombiner repeats the row's part of a statement. The server processes the rows in order.
 type mysqlCombiner struct {
@@ -36,12 +47,18 @@ type mysqlCombiner struct {
 
 // inspectMySQL implements [dialect.inspect].
 func inspectMySQL(ctx context.Context, s *link, on execer, table *targetTable) (combiner, error) {
-	schema, names := "?", []any{table.Schema, table.Name}
-	if table.Schema == "" {
-		schema, names = "database()", names[1:]
-	}
-	query := strings.ReplaceAll(mysqlInspection, "{schema}", schema)
-	args := slices.Repeat(names, strings.Count(mysqlInspection, "{schema}"))
+	var args []any
+	query := catalogNames.ReplaceAllStringFunc(mysqlInspection, func(marker string) string {
+		switch {
+		case marker == "{table}":
+			args = append(args, table.Name)
+		case table.Schema == "":
+			return "database()"
+		default:
+			args = append(args, table.Schema)
+		}
+		return "?"
+	})
 	c := &mysqlCombiner{link: s}
 	if found, err := scanFirst(ctx, on, query, args, &c.maxPacket, &c.autoIncrement); err != nil || !found {
 		return nil, err

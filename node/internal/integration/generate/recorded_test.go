@@ -51,13 +51,7 @@ func TestRecordedIntegrations(t *testing.T) {
 			if *update {
 				writeSections(t, path+".gz", got)
 			}
-			want := readSections(t, path+".gz")
-			if name == "upsert" {
-				// Rows with empty retained values are grouped within each write, so their order depends on where writes end.
-				slices.Sort(got["table"])
-				slices.Sort(want["table"])
-			}
-			compareSections(t, got, want)
+			compareSections(t, got, readSections(t, path+".gz"))
 		})
 	}
 }
