@@ -38,6 +38,11 @@ func rejectRows(s *site, db database) {
 	s.rejected(1051, "positive")
 	s.hasRows(db, "SELECT count(*), sum(qty) FROM checked WHERE sku % 100 <> 50", "2079,2079")
 	if db.driver == "mysql" {
+		// A rollback leaves the rows in this table, so none may be written twice.
+		s.exec(db, "DROP TABLE checked", "CREATE TABLE checked (sku integer, qty integer CHECK (qty > 0)) ENGINE = MyISAM")
+		s.drop("2.csv", checkedFile(60, 10))
+		s.done(54, 0, 6)
+		s.hasRows(db, "SELECT count(*), count(DISTINCT sku) FROM checked", "54,54")
 		return
 	}
 

@@ -247,6 +247,17 @@ func retainValues(s *site, db database) {
 	s.drop("3.json", `[{"id":3,"email":"b","city":"Hof"},{"id":4},{"id":1}]`)
 	s.done(1, 0, 2)
 	s.hasRows(db, "SELECT * FROM people ORDER BY 1", "1,c,Jena", "2,b,unknown")
+	if db.driver == "postgres" {
+		return
+	}
+
+	// The keys b and B are equal only to the database. The later record wins.
+	collation := map[string]string{"mysql": "utf8mb4_general_ci", "sqlite": "NOCASE"}[db.driver]
+	s.exec(db, "DROP TABLE people", "CREATE TABLE people (id varchar(3) COLLATE "+collation+" PRIMARY KEY, email varchar(20), city varchar(20))")
+	s.deploy("retain", "postgres", db.driver, "{path: id, type: integer}", "{path: id}", "{from: id}, type: integer", "{from: id}")
+	s.drop("4.json", `[{"id":"a","email":"a","city":"Ulm"},{"id":"b","email":"first"},{"id":"B","email":"second","city":"Hof"}]`)
+	s.done(3, 0, 0)
+	s.hasRows(db, "SELECT email FROM people ORDER BY id", "a", "second")
 }
 
 // A time without a zone is local, and an instant is converted.

@@ -320,6 +320,10 @@ export class Delivery {
 
   /** Writes the items that the tables accept, in one transaction if possible, and rejects the others. */
   private writeTables(items: Item[], stage: TableStage): void {
+    if (!stage.canUndo(items)) {
+      this.writeSingly(items, stage);
+      return;
+    }
     const failure = stage.write(items, (parts) => { this.markWritten(items, stage, parts); });
     if (failure === undefined) return;
     if (items.length === 1) {
@@ -335,11 +339,21 @@ export class Delivery {
   /** Returns false if nothing was written, because only separate transactions can tell which items are rejected. */
   private writeAccepted(items: Item[], stage: TableStage, failure: Failure): boolean {
     const rejected = stage.writeAccepted(items, failure);
-    if (rejected === undefined) return false;
-    for (const [item, own] of rejected) this.rejectRows(item, own);
+    if (rejected !== undefined) this.settleRows(items, stage, rejected);
+    return rejected !== undefined;
+  }
+
+  private writeSingly(items: Item[], stage: TableStage): void {
+    const { strict } = this.options;
+    const rejected = stage.writeSingly(items, strict);
+    const last = strict ? items.findIndex((item) => rejected.has(item)) : -1;
+    this.settleRows(last < 0 ? items : items.slice(0, last + 1), stage, rejected);
+  }
+
+  private settleRows(items: Item[], stage: TableStage, rejected: Map<Item, Failure>): void {
+    for (const [item, failure] of rejected) this.rejectRows(item, failure);
     const accepted = items.filter((item) => !rejected.has(item));
     this.markWritten(accepted, stage, stage.partsOf(accepted));
-    return true;
   }
 
   private rejectRows(item: Item, { outlet, reason }: Failure): void {

@@ -3,10 +3,11 @@ import type { TableExecutor } from "../sql";
 import { deferrable } from "./background";
 import { Invalid } from "./errors";
 import type { Mirroring, MirrorOptions } from "./mirror";
-import { checkTable } from "./node";
+import { checkTable, isFakeDatabase } from "./node";
 import { checkNoNul, describeValues, detailsOf } from "./refusal";
 import { Statements, type TableColumn, type TableName } from "./statements";
-import type { Data, Writer } from "./types";
+import { atomically } from "./transaction";
+import type { Data, RunInfo, Writer } from "./types";
 
 /** The settings of a table target. */
 export interface TableOptions extends TableName {
@@ -22,8 +23,8 @@ type Write = (tx: SqlExecutor & TableExecutor, results: Data[]) => void;
 
 /** SQLSTATEs of invalid data, constraints, a view's check option, an oversized index entry and a trigger's exception. */
 const dataStates = /^(22|23|44|54000|45000|P0001)/;
-/** MySQL's errors for a truncated and an incorrect value, which can have a general SQLSTATE. */
-const mysqlDataErrors = [1265, 1366];
+/** MySQL's errors for a truncated value, an incorrect one, and characters that a column lacks. They can have a general SQLSTATE. */
+const mysqlDataErrors = [1265, 1366, 3854, 3988];
 /** The error of the guard in a MySQL upsert. */
 const mysqlSeveralRows = 1242;
 /** SQLITE_TOOBIG, SQLITE_CONSTRAINT and SQLITE_MISMATCH. */
@@ -40,6 +41,12 @@ function rejection(driver: string, error: unknown): string | undefined {
 }
 
 const keyText = (row: Data, key: readonly string[]): string => JSON.stringify(key.map((name) => row[name]));
+
+/** Is equal for keys that a common collation treats as equal, which ignores case, accents and trailing spaces. */
+function looseKeyText(row: Data, key: readonly string[]): string {
+  const text = keyText(row, key).toLowerCase();
+  return (/[^ -~]/.test(text) ? text.toUpperCase().toLowerCase().normalize("NFKD").replace(/\p{M}/gu, "") : text).replaceAll(" ", "");
+}
 
 function update(tx: SqlExecutor, options: TableOptions, statements: Statements, rows: Data[]): void {
   let found = tx.execMany(statements.update(), statements.bind(rows)).affected >= rows.length;
@@ -73,7 +80,7 @@ function hasEmpty(rows: Data[], columns: readonly TableColumn[]): boolean {
   return false;
 }
 
-/** Omits empty `retain` columns, with one statement per combination. Rows with the same key stay in order. */
+/** Omits empty `retain` columns, with one statement per combination. Rows whose keys may be equal stay in order. */
 function rowWriter(options: TableOptions): Write {
   const { columns, key = [] } = options;
   const optional = columns.filter(({ name, retain }) => retain === true && !key.includes(name));
@@ -95,7 +102,7 @@ function rowWriter(options: TableOptions): Write {
     };
     for (const row of rows) {
       const combination = optional.map(({ name }) => (row[name] === null ? "0" : "1")).join("");
-      const id = keyText(row, key);
+      const id = looseKeyText(row, key);
       if ((keys.get(id) ?? combination) !== combination) flush();
       keys.set(id, combination);
       if (!combinations.has(combination)) combinations.set(combination, []);
@@ -126,6 +133,17 @@ function mirroringOf(options: TableOptions, mirror: MirrorOptions): Mirroring {
   return { ...mirror, id, statements, valuesOf: (row) => keyText(row, others) };
 }
 
+const withoutTransactions = `SELECT 1 AS found FROM information_schema.tables t JOIN information_schema.engines e ON e.engine = t.engine
+WHERE t.table_schema = COALESCE(NULLIF(:schema, ''), DATABASE()) AND t.table_name = :name AND e.transactions <> 'YES'`;
+
+/** Reports whether a table of MySQL has an engine such as MyISAM. */
+function lacksTransactions({ connection, schema = "", table }: TableOptions, run: RunInfo): boolean {
+  if (isFakeDatabase(connection)) return false;
+  let found = false;
+  atomically(run, connection, (tx) => { found = tx.one(withoutTransactions, { schema, name: table }) !== null; });
+  return found;
+}
+
 function requireAssumedTypes({ connection, driver, schema, table, columns }: TableOptions): void {
   const types = columns.filter(({ assumed }) => assumed !== undefined).map(({ name, assumed }) => [name, assumed]);
   const reason = types.length === 0 ? "" : checkTable({ connection, driver, schema, table, assumed: Object.fromEntries(types) });
@@ -144,6 +162,7 @@ export function toTable(options: TableOptions): Writer {
     rejection: (error) => rejection(driver, error),
   };
   if (driver === "postgres") writer.checkPreview = checkNoNul;
+  if (driver === "mysql") writer.lacksTransactions = (run) => lacksTransactions(options, run);
   writer.prepare = ({ ctx }) => {
     if (options.create === true) ctx.conn.sql(connection).exec(new Statements(options, columns, key).create(!replaces));
     requireAssumedTypes(options);

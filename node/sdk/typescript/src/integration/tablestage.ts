@@ -45,7 +45,7 @@ function suspectIn(items: Item[], { outlet, row }: Failure): number {
   });
 }
 
-/** Reports whether a write is one execMany with a row for each result. A row then fails as it would alone. */
+/** Reports whether a write is one execMany with a row for each result. Its outcome then does not depend on how it is divided. */
 function isOneStatement(parts: Part[]): boolean {
   const { writer, results } = parts[0]!;
   return parts.length === 1 && isDeferrable(writer.write) && writer.isOneStatement?.(results) === true;
@@ -71,6 +71,7 @@ export class TableStage {
   /** The transaction of `start`. `finish` ends it, unless it has failed already. */
   private started: { parts: Part[]; finish: () => Failure | undefined } | undefined;
   private hasSavepoints = true;
+  private isTransactional: boolean | undefined;
 
   constructor(run: RunInfo, progress: Progress, outlets: Outlet[]) {
     this.run = run;
@@ -83,9 +84,31 @@ export class TableStage {
     return this.outlets.map((outlet) => ({ outlet, writer: outlet.writer as TableWriter, ...dueFor(outlet, items) })).filter(({ ids }) => ids.length > 0);
   }
 
+  /** Reports whether a failed write of several items leaves nothing behind. Otherwise use `writeSingly`. */
+  canUndo(items: Item[]): boolean {
+    if (items.length <= 1 || !items.some(({ results }) => results !== undefined)) return true;
+    this.isTransactional ??= !this.outlets.some(({ writer }) => (writer as TableWriter).lacksTransactions?.(this.run));
+    return this.isTransactional;
+  }
+
+  /** Writes each item once, and returns those that are rejected. With `untilRejected`, it omits the items after the first of them. */
+  writeSingly(items: Item[], untilRejected: boolean): Map<Item, Failure> {
+    const rejected = new Map<Item, Failure>();
+    this.prepare(this.partsOf(items));
+    atomically(this.run, this.connection, (tx) => {
+      const savepoint = new Savepoint(tx); // for the stage's other tables
+      for (const item of items) {
+        const failure = savepoint.attempt(() => writeParts(tx, this.partsOf([item])));
+        if (failure !== undefined) rejected.set(item, failure);
+        if (failure !== undefined && untilRejected) return;
+      }
+    });
+    return rejected;
+  }
+
   /** Starts the transaction that the next `write` ends, and returns whether a statement is running in the background. */
   start(items: Item[]): boolean {
-    if (!this.outlets.every(({ writer }) => isDeferrable((writer as TableWriter).write))) return false;
+    if (!this.outlets.every(({ writer }) => isDeferrable((writer as TableWriter).write)) || !this.canUndo(items)) return false;
     const parts = this.partsOf(items);
     const last = parts.at(-1);
     if (last === undefined) return false;
@@ -146,7 +169,9 @@ export class TableStage {
     if (failure.atCommit || !this.hasSavepoints) return undefined;
     let rejected: Map<Item, Failure> | undefined;
     try {
-      atomically(this.run, this.connection, (tx) => { rejected = this.writeInRanges(tx, items, failure); });
+      atomically(this.run, this.connection, (tx) => {
+        rejected = isOneStatement(this.partsOf(items)) ? this.writeInRanges(tx, items, failure) : this.writeInHalves(tx, items, failure);
+      });
       return rejected;
     } catch (error) {
       if (error instanceof NoSavepoint) this.hasSavepoints = false;
@@ -155,12 +180,30 @@ export class TableStage {
     }
   }
 
-  /** A suspect that is only a guess is rejected if it fails alone, after all accepted items before it. A wrong one therefore only costs time. */
+  /** Bisects a write that reorders its rows. Its outcome can depend on where it is divided, so that must not change. */
+  private writeInHalves(tx: SqlExecutor, items: Item[], first: Failure): Map<Item, Failure> {
+    const rejected = new Map<Item, Failure>();
+    const savepoint = new Savepoint(tx);
+    const divide = (failed: Item[], failure: Failure): void => {
+      if (failed.length === 1) {
+        rejected.set(failed[0]!, failure);
+        return;
+      }
+      for (const half of [failed.slice(0, failed.length >> 1), failed.slice(failed.length >> 1)]) {
+        const own = savepoint.attempt(() => writeParts(tx, this.partsOf(half)));
+        if (own !== undefined) divide(half, own);
+      }
+    };
+    divide(items, first);
+    return rejected;
+  }
+
+  /** Writes the items before the one that an error names, and continues after it. It bisects if the error names none. */
   private writeInRanges(tx: SqlExecutor, items: Item[], first: Failure): Map<Item, Failure> {
     const rejected = new Map<Item, Failure>();
     const savepoint = new Savepoint(tx);
     let suspect = suspectIn(items, first);
-    let certain: Failure | undefined; // the suspect's failure, unless it is a guess
+    let certain: Failure | undefined; // the suspect's failure in this transaction
     let failedTo = items.length; // the end of the last range that has failed
     let size = restartSize;
     const endOfRange = (from: number): number => {
@@ -181,7 +224,7 @@ export class TableStage {
         [suspect, failedTo, size] = [-1, from, restartSize];
       } else {
         suspect = from + suspectIn(range, failure);
-        certain = isOneStatement(parts) ? failure : undefined;
+        certain = failure;
         failedTo = from + range.length;
       }
     }

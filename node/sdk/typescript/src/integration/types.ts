@@ -147,6 +147,8 @@ export interface TableWriter {
   keyFields?: readonly string[];
   /** Set if it removes the rows that a complete input lacks. */
   mirroring?: Mirroring;
+  /** Reports whether a rollback would leave its rows in the table. */
+  lacksTransactions?: (run: RunInfo) => boolean;
   /** Runs once per run, outside a transaction. */
   prepare?: (run: RunInfo) => void;
   write: (tx: SqlExecutor, results: Data[]) => void;
