@@ -38,11 +38,17 @@ func rejectRows(s *site, db database) {
 	s.rejected(1051, "positive")
 	s.hasRows(db, "SELECT count(*), sum(qty) FROM checked WHERE sku % 100 <> 50", "2079,2079")
 	if db.driver == "mysql" {
-		// A rollback leaves the rows in this table, so none may be written twice.
-		s.exec(db, "DROP TABLE checked", "CREATE TABLE checked (sku integer, qty integer CHECK (qty > 0)) ENGINE = MyISAM")
-		s.drop("2.csv", checkedFile(60, 10))
-		s.done(54, 0, 6)
-		s.hasRows(db, "SELECT count(*), count(DISTINCT sku) FROM checked", "54,54")
+		// A rollback leaves the rows in these tables, so none may be written twice. Aria also lacks savepoints.
+		for i, engine := range []string{"MyISAM", "Aria"} {
+			s.exec(db, "DROP TABLE checked", "CREATE TABLE checked (sku integer, qty integer CHECK (qty > 0)) ENGINE = "+engine)
+			s.drop(engine+".csv", checkedFile(60+i, 10))
+			s.done(int64(54+i), 0, 6)
+			s.hasRows(db, "SELECT count(*), count(DISTINCT sku) FROM checked", fmt.Sprintf("%d,%[1]d", 54+i))
+		}
+		s.exec(db, "TRUNCATE checked", "RENAME TABLE checked TO behind", "CREATE VIEW checked AS SELECT * FROM behind")
+		s.drop("view.csv", checkedFile(20, 10))
+		s.done(18, 0, 2)
+		s.hasRows(db, "SELECT count(*) FROM behind", "18")
 		return
 	}
 

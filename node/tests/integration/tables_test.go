@@ -258,6 +258,12 @@ func retainValues(s *site, db database) {
 	s.drop("4.json", `[{"id":"a","email":"a","city":"Ulm"},{"id":"b","email":"first"},{"id":"B","email":"second","city":"Hof"}]`)
 	s.done(3, 0, 0)
 	s.hasRows(db, "SELECT email FROM people ORDER BY id", "a", "second")
+
+	s.exec(db, "DROP TABLE people", "CREATE TABLE people (id varchar(3) COLLATE "+collation+", email varchar(20), city varchar(20))")
+	s.deploy("replace", "postgres", db.driver)
+	s.drop("5.txt", `[{"id":"b","emails":["first"]},{"id":"B","emails":["second"]}]`)
+	s.done(2, 0, 0)
+	s.hasRows(db, "SELECT email FROM people", "second")
 }
 
 // A time without a zone is local, and an instant is converted.

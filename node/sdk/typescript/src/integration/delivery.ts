@@ -339,21 +339,25 @@ export class Delivery {
   /** Returns false if nothing was written, because only separate transactions can tell which items are rejected. */
   private writeAccepted(items: Item[], stage: TableStage, failure: Failure): boolean {
     const rejected = stage.writeAccepted(items, failure);
-    if (rejected !== undefined) this.settleRows(items, stage, rejected);
-    return rejected !== undefined;
-  }
-
-  private writeSingly(items: Item[], stage: TableStage): void {
-    const { strict } = this.options;
-    const rejected = stage.writeSingly(items, strict);
-    const last = strict ? items.findIndex((item) => rejected.has(item)) : -1;
-    this.settleRows(last < 0 ? items : items.slice(0, last + 1), stage, rejected);
-  }
-
-  private settleRows(items: Item[], stage: TableStage, rejected: Map<Item, Failure>): void {
-    for (const [item, failure] of rejected) this.rejectRows(item, failure);
+    if (rejected === undefined) return false;
+    for (const [item, own] of rejected) this.rejectRows(item, own);
     const accepted = items.filter((item) => !rejected.has(item));
     this.markWritten(accepted, stage, stage.partsOf(accepted));
+    return true;
+  }
+
+  /** Gives each item its own transaction, because such tables can lack savepoints too. One mark covers all that were written. */
+  private writeSingly(items: Item[], stage: TableStage): void {
+    const written: Item[] = [];
+    try {
+      for (const item of items) {
+        if (this.stopped) return;
+        const failure = stage.write([item], () => { written.push(item); });
+        if (failure !== undefined) this.rejectRows(item, failure);
+      }
+    } finally {
+      this.markWritten(written, stage, stage.partsOf(written));
+    }
   }
 
   private rejectRows(item: Item, { outlet, reason }: Failure): void {

@@ -43,8 +43,8 @@ function rejection(driver: string, error: unknown): string | undefined {
 const keyText = (row: Data, key: readonly string[]): string => JSON.stringify(key.map((name) => row[name]));
 
 /** Is equal for keys that a common collation treats as equal, which ignores case, accents and trailing spaces. */
-function looseKeyText(row: Data, key: readonly string[]): string {
-  const text = keyText(row, key).toLowerCase();
+function loosely(key: string): string {
+  const text = key.toLowerCase();
   return (/[^ -~]/.test(text) ? text.toUpperCase().toLowerCase().normalize("NFKD").replace(/\p{M}/gu, "") : text).replaceAll(" ", "");
 }
 
@@ -102,7 +102,7 @@ function rowWriter(options: TableOptions): Write {
     };
     for (const row of rows) {
       const combination = optional.map(({ name }) => (row[name] === null ? "0" : "1")).join("");
-      const id = looseKeyText(row, key);
+      const id = loosely(keyText(row, key));
       if ((keys.get(id) ?? combination) !== combination) flush();
       keys.set(id, combination);
       if (!combinations.has(combination)) combinations.set(combination, []);
@@ -112,16 +112,35 @@ function rowWriter(options: TableOptions): Write {
   };
 }
 
+/** Divides results before each key that only the database can tell from an earlier one. */
+function splitAtSimilarKeys(results: Data[], key: readonly string[]): Data[][] {
+  const parts: Data[][] = [[]];
+  const spellings = new Map<string, string>();
+  for (const result of results) {
+    const exact = keyText(result.key, key);
+    const loose = loosely(exact);
+    if ((spellings.get(loose) ?? exact) !== exact) {
+      parts.push([]);
+      spellings.clear();
+    }
+    spellings.set(loose, exact);
+    parts.at(-1)!.push(result);
+  }
+  return parts;
+}
+
 /** Replaces the rows of each key. Of several results with one key, the last one counts. */
 function replacingWriter(options: TableOptions): Write {
   const { columns, key = [] } = options;
   const byKey = new Statements(options, columns.filter(({ name }) => key.includes(name)), key);
   const insert = rowWriter(options);
-  return (tx, results) => {
-    const latest = [...new Map<string, Data>(results.map((result) => [keyText(result.key, key), result])).values()];
-    tx.execMany(byKey.delete(), byKey.bind(latest.map((result) => result.key)), byKey.combining("delete"));
-    const rows = latest.flatMap((result) => result.rows);
-    if (rows.length > 0) insert(tx, rows);
+  return (tx, all) => {
+    for (const results of splitAtSimilarKeys(all, key)) {
+      const latest = [...new Map<string, Data>(results.map((result) => [keyText(result.key, key), result])).values()];
+      tx.execMany(byKey.delete(), byKey.bind(latest.map((result) => result.key)), byKey.combining("delete"));
+      const rows = latest.flatMap((result) => result.rows);
+      if (rows.length > 0) insert(tx, rows);
+    }
   };
 }
 
@@ -133,10 +152,17 @@ function mirroringOf(options: TableOptions, mirror: MirrorOptions): Mirroring {
   return { ...mirror, id, statements, valuesOf: (row) => keyText(row, others) };
 }
 
-const withoutTransactions = `SELECT 1 AS found FROM information_schema.tables t JOIN information_schema.engines e ON e.engine = t.engine
-WHERE t.table_schema = COALESCE(NULLIF(:schema, ''), DATABASE()) AND t.table_name = :name AND e.transactions <> 'YES'`;
+const inSchema = "COALESCE(NULLIF(:schema, ''), DATABASE())";
 
-/** Reports whether a table of MySQL has an engine such as MyISAM. */
+/** A view or a trigger can write to any table of its schema. */
+const withoutTransactions = `SELECT 1 AS found FROM information_schema.tables t JOIN information_schema.engines e ON e.engine = t.engine
+WHERE t.table_schema = ${inSchema} AND e.transactions <> 'YES' AND (
+  t.table_name = :name
+  OR EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = ${inSchema} AND table_name = :name AND table_type = 'VIEW')
+  OR EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_object_schema = ${inSchema} AND event_object_table = :name)
+) LIMIT 1`;
+
+/** Reports whether a write to a table of MySQL can reach an engine such as MyISAM. */
 function lacksTransactions({ connection, schema = "", table }: TableOptions, run: RunInfo): boolean {
   if (isFakeDatabase(connection)) return false;
   let found = false;

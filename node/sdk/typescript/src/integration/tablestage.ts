@@ -84,26 +84,11 @@ export class TableStage {
     return this.outlets.map((outlet) => ({ outlet, writer: outlet.writer as TableWriter, ...dueFor(outlet, items) })).filter(({ ids }) => ids.length > 0);
   }
 
-  /** Reports whether a failed write of several items leaves nothing behind. Otherwise use `writeSingly`. */
+  /** Reports whether a failed write of several items leaves nothing behind. Otherwise write one at a time. */
   canUndo(items: Item[]): boolean {
     if (items.length <= 1 || !items.some(({ results }) => results !== undefined)) return true;
     this.isTransactional ??= !this.outlets.some(({ writer }) => (writer as TableWriter).lacksTransactions?.(this.run));
     return this.isTransactional;
-  }
-
-  /** Writes each item once, and returns those that are rejected. With `untilRejected`, it omits the items after the first of them. */
-  writeSingly(items: Item[], untilRejected: boolean): Map<Item, Failure> {
-    const rejected = new Map<Item, Failure>();
-    this.prepare(this.partsOf(items));
-    atomically(this.run, this.connection, (tx) => {
-      const savepoint = new Savepoint(tx); // for the stage's other tables
-      for (const item of items) {
-        const failure = savepoint.attempt(() => writeParts(tx, this.partsOf([item])));
-        if (failure !== undefined) rejected.set(item, failure);
-        if (failure !== undefined && untilRejected) return;
-      }
-    });
-    return rejected;
   }
 
   /** Starts the transaction that the next `write` ends, and returns whether a statement is running in the background. */
