@@ -35,8 +35,10 @@ func TestEditorGallery(t *testing.T) {
 		{"hl7-to-table", "", admission, `{}`, `"Doe"`},
 		{"route-hl7", "", admission, `{}`, `{"count":1,"records":[`},
 		{"readings-to-table", "", "81.5", `{}`, `"device":"topic"`},
-		{"notify-once", "", `[{"t":31},{"t":null},{"t":32},{"t":""},{"t":33}]`,
-			`{"steps":[{"filter":{"field":"t"}},{"compute":{"if":{"field":"t","value":"30"}}},{},{}],"targets":[{"connection":"smtp","mail":{"to":["a@example.com"]}}]}`, `[[{"count":1,`},
+		{
+			"notify-once", "", `[{"t":31},{"t":null},{"t":32},{"t":""},{"t":33}]`,
+			`{"steps":[{"filter":{"field":"t"}},{"compute":{"if":{"field":"t","value":"30"}}},{},{}],"targets":[{"connection":"smtp","mail":{"to":["a@example.com"]}}]}`, `[[{"count":1,`,
+		},
 		{"group", "a.csv", table, `{"steps":[{"group":{"by":["no"],"totals":[{"name":"sum","op":"sum","from":"n"}]}}]}`, `"sum":4`},
 		{"query-to-mail", "", `[{"sku":"007"}]`, `{"targets":[{"connection":"smtp","mail":{"to":["a@example.com"]}}]}`, `"007"`},
 		{"mail", "a.csv", table, `{"targets":[{"name":"t","publish":{"broker":"topic","topic":"t"}}]}`, `"json":{"no":"B","n":2}`},

@@ -197,7 +197,8 @@ func TestStockWithReleasedPackage(t *testing.T) {
 	binary := testkit.BinaryOf(t, beforeBatches)
 	released, current := newStockBench(t, "postgres", binary, binary), newStockBench(t, "postgres", kittest.Binary(t), binary)
 	theirs, ours := medianRates(func() loadRates { return released.loadWithNode(beforeBatches) }, func() loadRates { return current.loadWithNode("current") })
-	if rows := float64(len(current.list)); !testing.Short() {
+	rows := float64(len(current.list))
+	if !testing.Short() {
 		testkit.Report(t, testkit.Measured("upsert of 300,000 rows", rows/ours.elapsed, "s").Against(beforeBatches, rows/theirs.elapsed).AtMost(1.4).Target(1.2))
 	}
 }

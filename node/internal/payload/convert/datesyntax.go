@@ -105,9 +105,17 @@ func readDayAndClock(days *shape.Shape, word string) (timestamp, bool) {
 	return withClock(day, clock)
 }
 
+// hasUsualLayout reports whether a day of ten characters is followed by T or one space, and then by hours and a colon.
+func hasUsualLayout(word string) bool {
+	if len(word) <= 13 || word[13] != ':' || word[11] == ' ' {
+		return false
+	}
+	return word[10] == 'T' || word[10] == ' ' && word[9] >= '0'
+}
+
 func splitTimestamp(word string) (day, clock string) {
 	const dayLength, maxLength = 10, 79
-	if len(word) > 13 && word[13] == ':' && word[11] != ' ' && (word[10] == 'T' || word[10] == ' ' && word[9] >= '0') {
+	if hasUsualLayout(word) {
 		return word[:dayLength], word[dayLength+1:]
 	}
 	if isLonger(word, dayLength) && !isLonger(word, maxLength) {

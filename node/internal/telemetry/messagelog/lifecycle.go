@@ -269,7 +269,10 @@ func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
 			if !isListedAttempt(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
-			if !q.matchesMessage(m) || q.omitRetriedBySender && isRetriedBySender(m) || q.OmitResolved && isSettled(m, all[m.Identity]) {
+			if !q.matchesMessage(m) || q.omitRetriedBySender && isRetriedBySender(m) {
+				continue
+			}
+			if q.OmitResolved && isSettled(m, all[m.Identity]) {
 				continue
 			}
 			if len(out.Items) == want {

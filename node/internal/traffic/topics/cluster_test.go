@@ -89,7 +89,8 @@ func (s nodeStore) Enqueue(ctx context.Context, p []odb.Publication) ([]odb.Enqu
 
 func (s nodeStore) QueueStates(ctx context.Context) ([]odb.QueueState, error) {
 	states, err := s.database.QueueStates(ctx)
-	if polls := s.node.polls.Add(1); s.node.contended.Load() {
+	polls := s.node.polls.Add(1)
+	if s.node.contended.Load() {
 		for i := range states {
 			states[i].Published += 100_000 * polls
 		}

@@ -34,7 +34,7 @@ func (c *Codec) Accelerate() {
 	upper, lower := c.builtIn(lib.EJS_CLASS_STRING, "toUpperCase"), c.builtIn(lib.EJS_CLASS_STRING, "toLowerCase")
 	mapper := c.builtIn(lib.EJS_CLASS_ARRAY, "map")
 	serializer := c.implementation(at[lib.TJSContext](c.ctx).Fglobal_obj, "JSON", "stringify")
-	if number == 0 || upper == 0 || lower == 0 || mapper == 0 || serializer == 0 {
+	if min(number, upper, lower, mapper, serializer) == 0 { // memory is exhausted
 		return
 	}
 	general.once.Do(func() {
