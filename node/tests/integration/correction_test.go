@@ -63,6 +63,27 @@ func queueResendAfterCorrection(s *site) {
 	s.receives("the receiver", r, "1 2*")
 }
 
+// A crash leaves what is stored while the receiver has yet to respond.
+func queuePausesDuringCorrection(s *site) {
+	r, replies := s.newQueueReceiver("pausing", ", timeout: 10m"), make(chan string, 1)
+	defer close(replies)
+	r.reply = func(string) string { return <-replies }
+	r.listen(s)
+	replies <- "AE"
+	s.feed(s.route("pausing", "", "pausing, hl7: {on_no_ack: wait}"), 1, 1)
+	id := s.failedIn("pausing")
+	correction := strings.Replace(s.tryResend(id, client.Resend{Edit: true, DryRun: true}).Editable.Text, `"Jo"`, `"Joe"`, 1)
+	ended := make(chan error, 1)
+	go func() {
+		_, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{id}, Input: &correction})
+		ended <- err
+	}()
+	s.queueIs("pausing", "stopped 0 0 1")
+	replies <- "AE"
+	s.must(<-ended)
+	s.queueIs("pausing", "active 0 0 1")
+}
+
 // The target has no queue. The correction of the whole message leaves a rejected record, whose correction is lost too.
 func correctedRecordIsUnconfirmed(s *site) {
 	r, address := s.plannedReceiver("direct", "AE", "", "AE", ""), testkit.Address(s.t)

@@ -101,6 +101,7 @@ func TestQueuesOfTargets(t *testing.T) {
 	s.sub("settled correction", func(s *site) { queueUnknownCorrection(s, "settled", "1 2* 3") })
 	s.sub("released correction", func(s *site) { queueUnknownCorrection(s, "released", "1 2* 2* 3") })
 	s.sub("resend after a correction", queueResendAfterCorrection)
+	s.sub("pause during a correction", queuePausesDuringCorrection)
 	s.sub("corrected record", correctedRecordIsUnconfirmed)
 	s.sub("redirected backlog", queueRedirected)
 	s.sub("changes with a backlog", queueChanges)

@@ -30,6 +30,9 @@ type Resend struct {
 	Failed       time.Time // when the earlier attempt started
 	SkipOutdated bool      // hold back the records whose key later input has written
 
+	// BeforeSend is called before each mail or HL7 message whose outcome is recorded. An error prevents it. It can be nil.
+	BeforeSend func(context.Context) error
+
 	Outdated  atomic.Int64 // the number of those records
 	Uncertain atomic.Bool  // some only count as outdated because the later keys are not known
 

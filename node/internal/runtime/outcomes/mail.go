@@ -179,6 +179,9 @@ func (r *mailRecord) Begin(ctx context.Context, to mailoutcome.Transaction) (fun
 		return nil, nil
 	}
 	t, previous := r.tracker, r.Holder
+	if err := t.announceMail(ctx); err != nil {
+		return nil, err
+	}
 	if r.run != nil {
 		r.run.Prepare(ctx)
 	}
@@ -240,6 +243,14 @@ func (r *mailRecord) finish(ctx context.Context, o service.WriteOutcome) {
 		state = ""
 	}
 	r.store(ctx, state, forever, "")
+}
+
+// announceMail informs an operator's resend that a crash would now leave an unknown outcome.
+func (t *Tracker) announceMail(ctx context.Context) (err error) {
+	if run := resumable.Of(ctx, t.root); run != nil && run.Resend != nil && run.Resend.BeforeSend != nil {
+		t.update(func() { err = run.Resend.BeforeSend(ctx) }) // so that none overlaps another, or follows the call's end
+	}
+	return err
 }
 
 // reportUnknownMails informs an operator's resend that its call has left or found an unknown outcome.

@@ -10,7 +10,6 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/readings"
-	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
@@ -138,6 +137,8 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 	if req.Version != versionOriginal {
 		r.call.Service = "" // the channel's current one
 	}
+	pause := f.queuePauseOf(c, t)
+	r.beforeSend = pause.beforeSend
 	out.CID = r.call.CID
 	out.Error = "the resend was started; signalbox trace " + out.CID + " shows its outcome"
 	if req.Key != "" {
@@ -159,7 +160,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 		f.log.SaveLetterAction(ctx, t.Message, req.action(*out))
 	} else {
 		noteFailedResend(c, r, *out)
-		f.pauseWhileUnconfirmed(c, r)
+		pause.afterFailure(r.unconfirmed)
 		err = saveResend(ctx, c, req.Key, *out)
 	}
 	if err != nil {
@@ -180,18 +181,6 @@ func noteFailedResend(c *deadletter.Claim, r *resend, out api.Resent) {
 	c.Record.Held = out.Held
 	if !out.Held { // otherwise its reason is unchanged
 		c.Attempts++
-	}
-}
-
-// pauseWhileUnconfirmed makes a claimed dead letter stop its target's queue if the outcome of its resend is unknown,
-// and undoes that after the next resend. It does not save the dead letter.
-func (f *Manager) pauseWhileUnconfirmed(c *deadletter.Claim, r *resend) {
-	if c.PausedByResend {
-		c.Pauses, c.PausedByResend = 0, false
-	}
-	spec, ok := f.cfg.Sender.channel(r.Entry)
-	if ok && r.unconfirmed && c.Pauses == 0 && model.QueueOf(spec) != "" {
-		c.Pauses, c.PausedByResend = spec.PauseAfter, true
 	}
 }
 

@@ -75,6 +75,8 @@ type resend struct {
 
 	skipOutdated bool
 	unconfirmed  bool // a mail or HL7 message of the last call has an unknown outcome
+
+	beforeSend func(context.Context) error // see [resumable.Resend.BeforeSend]
 }
 
 // unconfirmedWarning is returned if a resend has succeeded although the outcome of one of its deliveries is unknown.
@@ -103,7 +105,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 	}
 	resolution := r.Message.Resolution
 	unprocessed := resolution != nil && (resolution.How == api.ResolvedByDiscard || resolution.How == base.ResolvedByPurge)
-	request := &resumable.Resend{Failed: r.Message.At, SkipOutdated: r.skipOutdated}
+	request := &resumable.Resend{Failed: r.Message.At, SkipOutdated: r.skipOutdated, BeforeSend: r.beforeSend}
 	ctx = resumable.With(ctx, r.call, &resumable.Run{Repeat: skipReason(r.Entry) != "" && !unprocessed, Resend: request})
 	called, input, editedBody := false, r.Input, []byte(nil)
 	if c := r.correction; c != nil && c.Body {
