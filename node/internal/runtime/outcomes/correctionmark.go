@@ -30,12 +30,21 @@ func (t *Tracker) markCorrection(ctx context.Context, mail string) {
 	l, message := t.ledger, t.mailMessage()
 	earlier := l.lookUp(ctx, correctionKey(message))
 	d := detailsOf(earlier)
-	d.At, d.LastMail = l.cfg.Now(), mail
+	d.At, d.LastMail = l.cfg.Now(), cmp.Or(mail, d.LastMail)
 	d.addMessage(message)
 	mark := odb.Once{Key: correctionKey(message), Holder: cmp.Or(earlier.Holder, odb.NewID()), State: odb.OnceDone, Left: forever, Answer: d.encode()}
 	l.put(ctx, odb.OnceChange{To: mark}, false)
 	if earlier.State == "" && !l.bypassODB.Load() {
 		t.update(func() { t.mails.ownMark = &mark })
+	}
+}
+
+// markBeforeWrite stores the mark before the call's first device write or function of ctx.once. The caller does not hold t.mu.
+func (t *Tracker) markBeforeWrite(ctx context.Context) {
+	isRunningCorrection := false
+	t.update(func() { isRunningCorrection = t.isCorrection() })
+	if isRunningCorrection {
+		t.firstWrite.Do(func() { t.markCorrection(ctx, "") })
 	}
 }
 

@@ -47,7 +47,7 @@ func (p *program) write(t *testing.T, tracker *Tracker, i int, mayLose bool) boo
 func (p *program) run(t *testing.T, tracker *Tracker) (done bool) {
 	t.Helper()
 	if p.once {
-		tracker.BeginOnce("k", false)
+		tracker.BeginOnce(t.Context(), "k", false)
 	}
 	tracker.Observe("kv.get", nil, p.checkpoint)
 	if p.sensor {

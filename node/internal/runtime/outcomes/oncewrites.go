@@ -14,7 +14,8 @@ const partialWarning = "its function was interrupted after a device write. Relea
 
 // BeginOnce records the following device writes under a key of ctx.once, so that whichever message runs the
 // function next skips them. With again, they are not recorded.
-func (t *Tracker) BeginOnce(key string, again bool) {
+func (t *Tracker) BeginOnce(ctx context.Context, key string, again bool) {
+	t.markBeforeWrite(ctx)
 	t.update(func() {
 		j := onceJournal(key)
 		j.unrecorded, j.state = again, t.journal.state

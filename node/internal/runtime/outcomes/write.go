@@ -77,6 +77,7 @@ func (t *Tracker) newWrite(j *journal, to service.DeviceWrite) *write {
 
 // RecordWrite implements [service.Tracker].
 func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func(service.WriteOutcome), error) {
+	t.markBeforeWrite(ctx)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.ended {

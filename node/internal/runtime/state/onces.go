@@ -102,7 +102,7 @@ func (s *onces) claim(ctx context.Context, c *service.Call, in onceArgs, wait, k
 	case o.State == odb.OnceDone:
 		return onceAnswer{found: found{Found: true, Value: o.Answer}}, nil
 	case o.Holder == holder:
-		outcomes.Of(c).BeginOnce(in.Key, in.Lost == "again")
+		outcomes.Of(c).BeginOnce(ctx, in.Key, in.Lost == "again")
 		return s.hold(ctx, c, o, keep), nil
 	case o.State == odb.OnceLost:
 		outcomes.Of(c).Lost(in.Key, "", keep)
