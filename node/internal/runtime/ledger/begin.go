@@ -42,6 +42,8 @@ type attempt struct {
 	indexed bool     // it has reported business keys
 	ended   bool
 
+	canceled <-chan struct{} // of its call, as of the last commit
+
 	redactedKeys []string
 
 	open     map[openRecord][]string        // the keys of earlier rejections, oldest first

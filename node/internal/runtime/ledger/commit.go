@@ -98,6 +98,7 @@ func (l *Ledger) commit(ctx context.Context, c *service.Call, args json.RawMessa
 	if a.ended {
 		return nil, nil
 	}
+	a.canceled = ctx.Done()
 	ctx = context.WithoutCancel(ctx) // the targets already have what it describes
 	l.removeRedactedKeys(a, in)
 	if err := l.reject(ctx, a, in); err != nil {
@@ -184,7 +185,7 @@ func (l *Ledger) count(a *attempt, in commitArgs) {
 func (l *Ledger) checkpoint(ctx context.Context, a *attempt, hasRejected bool) error {
 	l.publish(a, integrations.RunRunning, "")
 	if a.dirty {
-		if err := l.saveWith(ctx, a.progress, l.writeInGroup); err != nil {
+		if err := l.saveRetrying(ctx, a); err != nil {
 			return unavailable(err)
 		}
 	}
@@ -206,7 +207,7 @@ func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
 		return nil
 	}
 	if len(a.newLetters) > 0 {
-		if err := l.save(ctx, a.progress); err != nil {
+		if err := l.saveRetrying(ctx, a); err != nil {
 			return unavailable(err)
 		}
 	}

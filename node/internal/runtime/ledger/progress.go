@@ -127,8 +127,9 @@ func (l *Ledger) saveWith(ctx context.Context, p *progress, write func(context.C
 	if err := l.storeLetters(ctx, p); err != nil {
 		return err
 	}
+	p.Updated = l.cfg.Now() // a write that fails may still be applied, and must not seem to be that of a later attempt
 	next := p.header
-	next.Tail, next.Updated = marks{}, l.cfg.Now()
+	next.Tail = marks{}
 	next.Tail.add(p.Tail)
 	next.Tail.add(p.newMarks)
 	entries := slices.Clone(p.newResponses)
