@@ -12,6 +12,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/term"
 
@@ -42,6 +43,8 @@ type App struct {
 	Err     *screen.Screen // progress, questions and errors
 	Started bool           // the arguments were accepted
 	AtEnd   func()         // runs when all was said, errors too
+
+	ignoredToken sync.Once // see [App.warnOfIgnoredToken]
 }
 
 // globalFlags are taken by every command.

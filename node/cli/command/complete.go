@@ -31,7 +31,7 @@ func Fixed(words ...string) Completer {
 // answer there are no candidates, and no message either: it would land in the
 // middle of what the user types.
 func (a *App) Ask(cmd *cobra.Command, question func(ctx context.Context, c *client.Client) ([]string, error)) []string {
-	c, err := a.Connect()
+	c, err := a.ClientOf(a.Target)
 	if err != nil {
 		return nil
 	}

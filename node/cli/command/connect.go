@@ -55,7 +55,26 @@ func (a *App) Remote(body remote) func(*cobra.Command, []string) error {
 
 // Connect makes a client of what flags and environment say: --url, else --dir,
 // else SIGNALBOX_URL, else SIGNALBOX_DIR, else the folder that up makes.
-func (a *App) Connect() (*client.Client, error) { return a.ClientOf(a.Target) }
+func (a *App) Connect() (*client.Client, error) {
+	return a.ClientOf(func() (Target, error) {
+		t, err := a.Target()
+		if err == nil {
+			a.warnOfIgnoredToken(t)
+		}
+		return t, err
+	})
+}
+
+// warnOfIgnoredToken warns once if a data directory's token has replaced SIGNALBOX_TOKEN, whose role may be lower.
+func (a *App) warnOfIgnoredToken(t Target) {
+	token := a.Getenv("SIGNALBOX_TOKEN")
+	if token == "" || token == t.Token || a.Flags.Token != "" {
+		return
+	}
+	a.ignoredToken.Do(func() {
+		a.Warn("SIGNALBOX_TOKEN is ignored, and the data directory's token has the admin role; to use yours, set --url or pass it with --token")
+	})
+}
 
 // ClientOf makes a client of a target.
 func (a *App) ClientOf(find func() (Target, error)) (*client.Client, error) {

@@ -81,6 +81,31 @@ func TestTarget(t *testing.T) {
 	}
 }
 
+func TestIgnoredTokenCausesOneWarning(t *testing.T) {
+	dir := box(t, "https://one:1")
+	for name, tc := range map[string]struct {
+		flags    globalFlags
+		token    string
+		warnings int
+	}{
+		"ignored":  {token: "viewer", warnings: 1},
+		"no token": {},
+		"flag":     {flags: globalFlags{Token: "flag"}, token: "viewer"},
+		"url":      {flags: globalFlags{URLs: []string{"https://one:1"}}, token: "viewer"},
+	} {
+		var stderr bytes.Buffer
+		env := map[string]string{"SIGNALBOX_DIR": dir, "SIGNALBOX_TOKEN": tc.token}
+		a := NewApp(Env{Stdout: &bytes.Buffer{}, Stderr: &stderr, LookupEnv: func(key string) (string, bool) { return env[key], env[key] != "" }})
+		a.Flags = tc.flags
+		for range 2 {
+			_, _ = a.Connect() // the directory has no valid CA certificate
+		}
+		if strings.Count(stderr.String(), "SIGNALBOX_TOKEN is ignored") != tc.warnings {
+			t.Errorf("%s: got %q; want %d warnings", name, &stderr, tc.warnings)
+		}
+	}
+}
+
 func TestTargetInTheFolderOfUp(t *testing.T) {
 	dir := box(t, "https://one:1")
 	t.Chdir(filepath.Dir(dir))
