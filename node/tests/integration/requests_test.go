@@ -79,6 +79,7 @@ func TestRequests(t *testing.T) {
 	s.sub("webhook", forwardWebhook)
 	s.sub("correction", correctMessage)
 	s.sub("route", routeByCountry)
+	s.sub("rejected login", waitForLogin)
 	s.sub("bodies", encodeBodies)
 	s.sub("soap", callSOAP)
 	s.sub("lookup", lookUpInAPI)
@@ -136,6 +137,22 @@ func correctMessage(s *site) {
 	s.received(api, 4, `/v1/orders/L1 {"qty":1}`, `/v1/orders/L3 {"qty":3}`, `/v1/orders/L2 {"qty":2}`)
 }
 
+// The channel allows one attempt. A change of the configuration ends the delay of an hour.
+func waitForLogin(s *site) {
+	api := s.usePartner("api")
+	api.failWith.Store(http.StatusUnauthorized)
+	s.deploy("webhook", "webhook", "login", "attempts: 1", "attempts: 1, backoff: 1h")
+	s.post(`[{"id":"L1","qty":1}]`)
+	s.becomes("the channel waits for the login", "true", func() (any, error) {
+		_, body := admin(s.t, s.Node, "consumers", nil)
+		return strings.Contains(body, `"login_rejected"`), nil
+	})
+	api.failWith.Store(0)
+	s.usePartner("unrelated")
+	s.await(integrations.RunDone)
+	s.received(api, 2, `/v1/orders/L1 {"qty":1}`)
+}
+
 func routeByCountry(s *site) {
 	germany, france := s.usePartner("germany"), s.usePartner("france")
 	s.deploy("route")
@@ -147,7 +164,7 @@ func routeByCountry(s *site) {
 
 	// These statuses are not about a record. The retries repeat no completed target. The first
 	// attempt makes progress, so it does not count.
-	for _, status := range []int32{http.StatusUnauthorized, http.StatusFound} {
+	for _, status := range []int32{http.StatusForbidden, http.StatusFound} {
 		france.failWith.Store(status)
 		s.post(`[{"id":5,"country":"DE"},{"id":6,"country":"FR"}]`)
 		id := s.deadLetter()

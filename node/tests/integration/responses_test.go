@@ -227,12 +227,17 @@ func rejectErrorDocuments(s *site, api *accountsAPI) {
 	s.done(int64(len(successes)), 0, int64(len(failures)))
 	s.rejected(2, "channel_not_found")
 	const partlyThrottled = `[{"ok":true},{"ok":false,"error":"ratelimited"}]`
-	for body, want := range map[string]string{partlyThrottled: "throttled", `{"error":{"code":401,"message":"key k1"}}`: "rejected login"} {
+	for body, want := range map[string]string{partlyThrottled: "throttled", `{"error":{"code":403,"message":"key k1"}}`: "rejected login"} {
 		api.respond("Wait", body)
 		s.drop(want[:3]+".csv", contactHeader+"Wait,Ann,1\n")
 		s.failed(want)
 		s.equal("rejected records", len(s.rejections()), 0)
 	}
+	api.respond("Wait", `{"error":{"code":401,"message":"key k1"}}`)
+	s.drop("login.csv", contactHeader+"Wait,Ann,1\n")
+	s.failed("rejected login")
+	api.respond("Wait", `{"id":1}`)
+	s.equal("the file has waited for the login", s.await(integrations.RunDone).Counts, integrations.Counts{Read: 1, Written: 1})
 	s.deployAccounts("contacts', error_response: reject}", "contacts'}")
 	s.drop("released.csv", contactHeader+"Acme,p0,1\n")
 	s.done(1, 0, 0)

@@ -158,7 +158,7 @@ func (p *processor) callWithRetries(ctx, callCtx context.Context) connector.Verd
 		if p.delivery.Fault != nil && !p.isFile() || p.listens || wouldRepeatWrites {
 			class = permanent
 		}
-		if class == retryable && (p.waitForLimits(ctx) || p.waitForOutage(ctx)) {
+		if class == retryable && (p.waitForLimits(ctx) || p.waitForLogin(ctx) || p.waitForOutage(ctx)) {
 			continue
 		}
 		if class == retryable && p.mayBeBlameless() && p.interrupted(ctx) { // the cause is still unknown

@@ -127,7 +127,8 @@ func (p *processor) waitForLimits(ctx context.Context) bool {
 
 // mayBeBlameless reports whether the last attempt may have failed for a reason other than the message.
 func (p *processor) mayBeBlameless() bool {
-	return p.throttled.outcome.Wait || len(p.outages) > 0 && p.mayWaitForOutage()
+	suspectsConnection := len(p.outages) > 0 || p.rejectingConnection() != ""
+	return p.throttled.outcome.Wait || suspectsConnection && p.mayWaitForOutage()
 }
 
 // requestedDelay returns the delay that the last error requests, or 0. Beyond maxBackoff, max_wait limits it.

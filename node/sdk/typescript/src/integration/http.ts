@@ -66,7 +66,9 @@ function request({ connection, method, path = "", mediaType = "" }: HttpTargetOp
   }
   if (response.ok || redirect !== undefined) return response;
   const refused = refusesContent(response, (result.params ?? result.query) !== undefined);
-  throw refused ? new Invalid(refusalText(connection, response)) : statusFailure(connection, response);
+  // Waiting does not correct a token from the record or from a stored response.
+  const hasOwnLogin = Object.keys(headers).some((name) => name.toLowerCase() === "authorization");
+  throw refused ? new Invalid(refusalText(connection, response)) : statusFailure(connection, response, hasOwnLogin);
 }
 
 /** Returns the fields of a response, unless it reports a failure. */

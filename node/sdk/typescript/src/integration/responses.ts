@@ -24,9 +24,9 @@ export function splitParams(path: string, values: Data): Required<Pick<HttpOptio
   return { params: select(true), query: select(false) };
 }
 
-/** Returns an error after which the channel or job retries. */
-export const apiFailure = (connection: string, message: string): ServiceError =>
-  new ServiceError("outgoing_failed", `${connection}: ${message}`, 502, { connection });
+/** Returns an error after which the channel or job retries. With the status 401, a channel uses no attempt. */
+export const apiFailure = (connection: string, message: string, status?: 401): ServiceError =>
+  new ServiceError("outgoing_failed", `${connection}: ${message}`, 502, { connection, ...(status && { status }) });
 
 const advice: { readonly [status: number]: string } = {
   401: "; check the connection's credentials",
@@ -36,8 +36,8 @@ const advice: { readonly [status: number]: string } = {
 };
 
 /** Returns the error for an unexpected status. It omits the body, which can describe the credentials or the server. */
-export const statusFailure = (connection: string, { status }: HttpResponse): ServiceError =>
-  apiFailure(connection, `the API returned ${status}${advice[status] ?? ""}`);
+export const statusFailure = (connection: string, { status }: HttpResponse, hasOwnLogin = false): ServiceError =>
+  apiFailure(connection, `the API returned ${status}${advice[status] ?? ""}`, status === 401 && !hasOwnLogin ? status : undefined);
 
 /** Describes a response that refuses the content of a request. */
 export function refusalText(connection: string, response: HttpResponse): string {

@@ -38,7 +38,8 @@ export function temporaryFailure({ connection, retryAfter, isPartial }: Report, 
   const reason = isLogin
     ? "a rejected login; check the connection's credentials and their permissions"
     : "that it is throttled or unavailable; if that continues, set wait_throttled or rate_limit on the connection";
-  const details = isLogin ? { connection } : { connection, retry_after_ms: 1000 * (pause || defaultPause) };
+  const mayWait = !isPartial && status !== "403"; // a 403 can concern one record
+  const details = isLogin ? { connection, ...(mayWait && { status: 401 }) } : { connection, retry_after_ms: 1000 * (pause || defaultPause) };
   const error = new ServiceError("outgoing_failed", `${connection}: the API reported ${reason}`, 502, details);
   if (isStated && !isPartial) repeatable.set(error, { connection, isLogin, pause });
   return error;
