@@ -37,6 +37,13 @@ func rejectRows(s *site, db database) {
 	s.done(2079, 0, 23)
 	s.rejected(1051, "positive")
 	s.hasRows(db, "SELECT count(*), sum(qty) FROM checked WHERE sku % 100 <> 50", "2079,2079")
+	s.sub("hidden reason", func(s *site) {
+		s.deploy("mirror", "name: mirror", "name: hidden", "mirrored", "checked", "sqlite", db.driver, "mode: mirror, key: [sku]", "mode: insert",
+			"transport: file,", "transport: file, messages: {redact: [sku]},")
+		s.drop("1.csv", "sku,qty\n3001,1\n1234,1\n3002,1\n")
+		s.done(2, 0, 1)
+		s.rejected(3, "sql.execMany failed (sql_failed")
+	})
 	if db.driver == "mysql" {
 		// A rollback leaves the rows in these tables, so none may be written twice. Aria also lacks savepoints.
 		for i, engine := range []string{"MyISAM", "Aria"} {
@@ -49,6 +56,17 @@ func rejectRows(s *site, db database) {
 		s.drop("view.csv", checkedFile(20, 10))
 		s.done(18, 0, 2)
 		s.hasRows(db, "SELECT count(*) FROM behind", "18")
+
+		// The trigger of a transactional table writes to such a table.
+		s.exec(db, "DROP VIEW checked", "TRUNCATE behind", createChecked,
+			"CREATE TRIGGER audit AFTER INSERT ON checked FOR EACH ROW INSERT INTO behind VALUES (NEW.sku, 1)")
+		for i, engine := range []string{"MyISAM", "Aria"} {
+			s.exec(db, "TRUNCATE checked", "TRUNCATE behind", "ALTER TABLE behind ENGINE = "+engine)
+			s.drop("trigger"+engine+".csv", checkedFile(30+i, 10))
+			s.done(int64(27+i), 0, 3)
+			s.hasRows(db, "SELECT count(*), count(DISTINCT sku), (SELECT count(*) FROM checked) FROM behind", fmt.Sprintf("%d,%[1]d,%[1]d", 27+i))
+		}
+		s.exec(db, "DROP TABLE checked, behind") // later tests write in batches
 		return
 	}
 

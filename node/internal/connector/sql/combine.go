@@ -40,6 +40,7 @@ type combiner interface {
 	// accepts reports whether combining the rows gives the same result as writing each one.
 	accepts(w *tableWrite) bool
 	write(ctx context.Context, on execer, w *tableWrite, parts writeParts) (affected int64, err error)
+	ranges(parts writeParts) rangeWriter
 }
 
 // errNotCombinable means that the values of a batch must be written row by row.
@@ -51,6 +52,7 @@ type tableState struct {
 	inspected bool
 	combiner  combiner // nil if the table is written row by row
 	pause     int      // batches until rows are combined again
+	density   rejectionDensity
 }
 
 type tableKey struct {
@@ -95,12 +97,33 @@ func (s *link) writeTable(ctx context.Context, on execer, call *service.Call, w 
 // tryCombined writes all rows or none. After an error, the transaction cannot continue.
 func (s *link) tryCombined(ctx context.Context, on execer, state *tableState, w *tableWrite) (affected int64, done bool, err error) {
 	state.rows += w.rows.count
-	if state.rows < minInspectedRows || w.rows.count < minCombinedRows || w.rows.width != len(w.table.Columns) {
-		return 0, false, nil
-	}
-	if state.pause > 0 {
+	if state.pause > 0 && w.isWorthCombining(state) {
 		state.pause--
 		return 0, false, nil
+	}
+	c, parts, err := s.combinerOf(ctx, on, state, w)
+	if c == nil {
+		return 0, false, err
+	}
+	done, err = s.attempt(ctx, on, func() (err error) {
+		affected, err = c.write(ctx, on, w, parts)
+		return err
+	})
+	if !done {
+		state.pause = pauseAfterFailure
+	}
+	return affected, done, err
+}
+
+func (w *tableWrite) isWorthCombining(state *tableState) bool {
+	return state.rows >= minInspectedRows && w.rows.count >= minCombinedRows
+}
+
+// combinerOf returns nil if the rows must be written one by one. After an error, the transaction cannot continue.
+func (s *link) combinerOf(ctx context.Context, on execer, state *tableState, w *tableWrite) (c combiner, parts writeParts, err error) {
+	isDescribed := w.rows.width > 0 && w.rows.width == len(w.table.Columns)
+	if s.dialect.inspect == nil || !isDescribed || !w.isWorthCombining(state) {
+		return nil, parts, nil
 	}
 	if !state.inspected {
 		state.inspected = true
@@ -111,16 +134,9 @@ func (s *link) tryCombined(ctx context.Context, on execer, state *tableState, w 
 	}
 	parts, ok := splitWrite(w.source, s.dialect.lexis)
 	if err != nil || !ok || state.combiner == nil || !state.combiner.accepts(w) {
-		return 0, false, err
+		return nil, parts, err
 	}
-	done, err = s.attempt(ctx, on, func() (err error) {
-		affected, err = state.combiner.write(ctx, on, w, parts)
-		return err
-	})
-	if !done {
-		state.pause = pauseAfterFailure
-	}
-	return affected, done, err
+	return state.combiner, parts, nil
 }
 
 // attempt runs work in a savepoint, and undoes it if it fails. It returns only the errors that

@@ -486,6 +486,8 @@ func TestCombinedRows(t *testing.T) {
 			t.Run("like single rows", func(t *testing.T) { combinedLikeSingle(t, db) })
 			t.Run("tables", func(t *testing.T) { tablesThatCombine(t, db) })
 			t.Run("pause", func(t *testing.T) { combiningPauses(t, db) })
+			t.Run("skipping like savepoints", func(t *testing.T) { skippingLikeSavepoints(t, db) })
+			t.Run("skipping statements", func(t *testing.T) { skippingStatements(t, db) })
 			t.Run("deadlock", func(t *testing.T) { combinedDeadlock(t, db) })
 			if driver == "mysql" {
 				t.Run("hidden triggers", func(t *testing.T) { mysqlTriggerPrivilege(t, db) })
@@ -493,7 +495,9 @@ func TestCombinedRows(t *testing.T) {
 			}
 			t.Run("hidden catalog", func(t *testing.T) { postgresHiddenCatalog(t, db) })
 			t.Run("PgBouncer", func(t *testing.T) {
-				combiningPauses(t, &database{driver: driver, server: testservers.PgBouncer(t, db.server, "extra_float_digits")})
+				pooled := &database{driver: driver, server: testservers.PgBouncer(t, db.server, "extra_float_digits")}
+				combiningPauses(t, pooled)
+				skippingStatements(t, pooled)
 			})
 		})
 	}

@@ -22,6 +22,7 @@ type manyArgs struct {
 	Rows        json.RawMessage `json:"rows" required:"true"`
 	Transaction string          `json:"transaction"`
 	Table       *targetTable    `json:"table"`
+	Records     []int           `json:"records" help:"The number of rows of each record. With it, a record whose values the database rejects is skipped and reported."`
 }
 
 // Session implements [connector.Continued].
@@ -38,6 +39,8 @@ func (a *manyArgs) ReadQuick(raw json.RawMessage) bool {
 		case name == "table" && good:
 			a.Table = &targetTable{}
 			good = service.DecodeArgs(opExecMany, value, a.Table) == nil
+		case name == "records" && good:
+			good = json.Unmarshal(value, &a.Records) == nil
 		case into != nil && good:
 			*into, good = ordered.Text(value)
 		default:
@@ -63,6 +66,10 @@ type paramRows struct {
 }
 
 func (r paramRows) row(i int) []any { return r.values[i*r.width : (i+1)*r.width] }
+
+func (r paramRows) slice(from, to int) paramRows {
+	return paramRows{values: r.values[from*r.width : to*r.width], width: r.width, count: to - from}
+}
 
 // rowError is the failure of one row of sql.execMany.
 type rowError struct {
@@ -94,7 +101,7 @@ func (s *link) bindMany(a *manyArgs) (*shape, paramRows, error) {
 	return sh, rows, nil
 }
 
-func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (json.RawMessage, error) {
+func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (any, error) {
 	st := statement{SQL: a.SQL, Call: c, Tx: a.Transaction}
 	sh, rows, err := l.bindMany(a)
 	if err != nil {
@@ -102,8 +109,11 @@ func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (js
 	}
 	var affected int64
 	b := bound{source: a.SQL, text: sh.text, keyword: sh.keyword, traits: sh.traits, atomic: true}
+	if a.Records != nil {
+		return l.writeSkipping(ctx, st, &tableWrite{b, a.Table, columnsOf(sh), rows}, a.Records)
+	}
 	err = l.execute(ctx, st, b, func(ctx context.Context, on execer, b bound) (err error) {
-		if a.Table != nil && l.dialect.inspect != nil && rows.width > 0 {
+		if a.Table != nil && l.dialect.inspect != nil {
 			affected, err = l.writeTable(ctx, on, c, &tableWrite{b, a.Table, columnsOf(sh), rows})
 		} else {
 			affected, err = l.runRows(ctx, on, b, columnsOf(sh), rows)
@@ -114,7 +124,7 @@ func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (js
 		return nil, err
 	}
 	traceRows(ctx, affected)
-	return append(strconv.AppendInt([]byte(`{"affected":`), affected, 10), '}'), nil
+	return json.RawMessage(append(strconv.AppendInt([]byte(`{"affected":`), affected, 10), '}')), nil
 }
 
 // paramColumns numbers the distinct parameters of a statement in order of appearance.

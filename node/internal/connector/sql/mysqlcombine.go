@@ -2,7 +2,6 @@ package sql
 
 import (
 	"context"
-	"math/bits"
 	"regexp"
 	"slices"
 	"strings"
@@ -89,9 +88,23 @@ func mayGenerateID(value any) bool {
 }
 
 func (c *mysqlCombiner) write(ctx context.Context, on execer, w *tableWrite, parts writeParts) (affected int64, err error) {
-	values, err := c.valuesOf(ctx, on, w)
+	statements, err := c.statements(ctx, on, w, parts)
 	if err != nil {
 		return 0, err
+	}
+	return execCombined(ctx, on, statements)
+}
+
+// combinedStatement writes several rows.
+type combinedStatement struct {
+	text   string
+	values []any
+}
+
+func (c *mysqlCombiner) statements(ctx context.Context, on execer, w *tableWrite, parts writeParts) (statements []combinedStatement, err error) {
+	values, err := c.valuesOf(ctx, on, w)
+	if err != nil {
+		return nil, err
 	}
 	head, separator := parts.head+"VALUES ", ", "
 	if w.keyword == "DELETE" {
@@ -102,7 +115,15 @@ func (c *mysqlCombiner) write(ctx context.Context, on execer, w *tableWrite, par
 	for len(values) > 0 {
 		count := rowsPerStatement(values, width, c.maxPacket-len(w.text)-paramOverhead, len(separator+row))
 		text := head + row + strings.Repeat(separator+row, count-1) + parts.tail
-		result, err := on.ExecContext(ctx, text, values[:count*width]...)
+		statements = append(statements, combinedStatement{text, values[:count*width]})
+		values = values[count*width:]
+	}
+	return statements, nil
+}
+
+func execCombined(ctx context.Context, on execer, statements []combinedStatement) (affected int64, err error) {
+	for _, st := range statements {
+		result, err := on.ExecContext(ctx, st.text, st.values...)
 		if err != nil {
 			return 0, err
 		}
@@ -111,7 +132,6 @@ func (c *mysqlCombiner) write(ctx context.Context, on execer, w *tableWrite, par
 			return 0, err
 		}
 		affected += n
-		values = values[count*width:]
 	}
 	return affected, nil
 }
@@ -151,5 +171,5 @@ func rowsPerStatement(values []any, width, packetSize, textSize int) int {
 		}
 		count++
 	}
-	return 1 << (bits.Len(uint(max(count, 1))) - 1)
+	return floorPowerOfTwo(count)
 }

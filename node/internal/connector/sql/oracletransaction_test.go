@@ -70,7 +70,7 @@ func TestOracleExecMany(t *testing.T) {
 		if want := append([]string{"autocommit off", first, second}, tc.end...); !slices.Equal(tc.script.calls, want) {
 			t.Errorf("%s: the driver got %q, want %q", name, tc.script.calls, want)
 		}
-		if e := service.AsError(err); tc.detail == "" && string(out) != `{"affected":2}` || tc.detail != "" && (e == nil || fmt.Sprint(e.Details.(map[string]any)[tc.detail]) != tc.value) {
+		if e := service.AsError(err); tc.detail == "" && fmt.Sprintf("%s", out) != `{"affected":2}` || tc.detail != "" && (e == nil || fmt.Sprint(e.Details.(map[string]any)[tc.detail]) != tc.value) {
 			t.Errorf("%s: %s, %#v", name, out, e)
 		}
 		s.db.Close()

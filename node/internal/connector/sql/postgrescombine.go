@@ -44,23 +44,25 @@ func (c *postgresCombiner) write(ctx context.Context, on execer, w *tableWrite, 
 		if err != nil {
 			return 0, err
 		}
-		params.preferText = true
-		arrays := make([]postgresArray, len(params.oids))
-		for i, oid := range params.oids {
-			if arrays[i] = c.arrays[oid]; arrays[i].oid == 0 {
-				return 0, errNotCombinable
-			}
-		}
-		batch := newArrayBatch(unnestText(w.keyword, parts, arrays), arrays)
-		if err := batch.addAll(w, params); err != nil {
+		var batch pgconn.Batch
+		if err := c.queue(&batch, w, parts, params); err != nil {
 			return 0, err
 		}
-		results, err := conn.PgConn().ExecBatch(ctx, &batch.pipeline).ReadAll()
-		for _, result := range results {
-			affected += result.CommandTag.RowsAffected()
-		}
+		affected, _, err = execPipeline(ctx, conn, &batch)
 		return affected, err
 	})
+}
+
+// queue adds the statements for all rows to a pipeline.
+func (c *postgresCombiner) queue(pipeline *pgconn.Batch, w *tableWrite, parts writeParts, params *postgresParams) error {
+	params.preferText = true
+	arrays := make([]postgresArray, len(params.oids))
+	for i, oid := range params.oids {
+		if arrays[i] = c.arrays[oid]; arrays[i].oid == 0 {
+			return errNotCombinable
+		}
+	}
+	return newArrayBatch(pipeline, unnestText(w.keyword, parts, arrays), arrays).addAll(w, params)
 }
 
 // unnestText returns the statement for arrays. In a FROM clause, unnest would copy its rows, and expand
@@ -85,12 +87,12 @@ type arrayBatch struct {
 	arrays     []postgresArray
 	oids       []uint32
 	literals   [][]byte // of the current execution, without the closing brace
-	pipeline   pgconn.Batch
+	pipeline   *pgconn.Batch
 	executions int
 }
 
-func newArrayBatch(text string, arrays []postgresArray) *arrayBatch {
-	b := &arrayBatch{text: text, arrays: arrays, literals: make([][]byte, len(arrays))}
+func newArrayBatch(pipeline *pgconn.Batch, text string, arrays []postgresArray) *arrayBatch {
+	b := &arrayBatch{pipeline: pipeline, text: text, arrays: arrays, literals: make([][]byte, len(arrays))}
 	for _, array := range arrays {
 		b.oids = append(b.oids, array.oid)
 	}

@@ -56,13 +56,35 @@ func pipeline(ctx context.Context, conn *pgx.Conn, text string, rows paramRows) 
 		return 0, err
 	}
 	var batch pgconn.Batch
+	if err := queueRows(&batch, "", rows, params); err != nil {
+		return 0, err
+	}
+	affected, done, err := execPipeline(ctx, conn, &batch)
+	if err != nil {
+		return 0, &rowError{done, err}
+	}
+	return affected, nil
+}
+
+// queueRows adds an execution of the unnamed statement for each row. With a text, it prepares that statement first.
+func queueRows(batch *pgconn.Batch, text string, rows paramRows, params *postgresParams) error {
+	params.preferText = false
 	for i := range rows.count {
 		if err := params.encode(rows.row(i)); err != nil {
-			return 0, &rowError{i, err}
+			return &rowError{i, err}
 		}
-		batch.ExecPrepared("", params.values, params.formats, nil)
+		if i == 0 && text != "" {
+			batch.ExecParams(text, params.values, params.oids, params.formats, nil)
+		} else {
+			batch.ExecPrepared("", params.values, params.formats, nil)
+		}
 	}
-	results, done := conn.PgConn().ExecBatch(ctx, &batch), 0
+	return nil
+}
+
+// execPipeline stops at the first error. done is the number of statements that have succeeded.
+func execPipeline(ctx context.Context, conn *pgx.Conn, batch *pgconn.Batch) (affected int64, done int, err error) {
+	results := conn.PgConn().ExecBatch(ctx, batch)
 	for results.NextResult() {
 		tag, err := results.ResultReader().Close()
 		if err != nil {
@@ -71,10 +93,7 @@ func pipeline(ctx context.Context, conn *pgx.Conn, text string, rows paramRows) 
 		affected += tag.RowsAffected()
 		done++
 	}
-	if err := results.Close(); err != nil {
-		return 0, &rowError{done, err}
-	}
-	return affected, nil
+	return affected, done, results.Close()
 }
 
 // postgresParams encodes the parameters of one row as [bindPostgres] and the driver would, but

@@ -43,4 +43,11 @@ func conceal(err error, connection, op string) error {
 	return &e
 }
 
+// concealResult conceals the errors that a successful operation reports, such as those of rejected rows.
+func concealResult(result any, connection, op string) {
+	if r, ok := result.(interface{ ReplaceErrors(func(error) error) }); ok {
+		r.ReplaceErrors(func(err error) error { return conceal(err, connection, op) })
+	}
+}
+
 var isIdentifier = regexp.MustCompile(`^\w+$`)

@@ -108,6 +108,7 @@ func (m *Manager) runOnce(ctx context.Context, op *operation, call *service.Call
 	if call.Confidential() {
 		trace.SetTarget(ctx, "")
 		err = conceal(err, name, op.name)
+		concealResult(result, name, op.name)
 	}
 	outcomes.Of(call).Observe(op.name, raw, result)
 	call.NoteUse(group, name, err)

@@ -52,6 +52,7 @@ export interface Arguments {
     rows: unknown;
     transaction?: string | undefined;
     table?: { schema?: string | undefined; name: string; columns: readonly string[]; key?: readonly string[] | undefined } | undefined;
+    records?: readonly number[] | undefined;
   };
   "sql.fetch": {
     connection: string;

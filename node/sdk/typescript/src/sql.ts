@@ -46,12 +46,21 @@ function quietly(cleanup: () => unknown): void {
   }
 }
 
-/** With `table`, the node may combine the rows of an integration's table target into few statements. */
-export type ExecManyOptions = Pick<Arguments["sql.execMany"], "table">;
+/**
+ * With `table`, the node may combine the rows of an integration's table target into few statements. With `records`, the
+ * number of rows of each record, it skips the records that the database rejects.
+ */
+export type ExecManyOptions = Pick<Arguments["sql.execMany"], "table" | "records">;
 
-/** The `tx` of a transaction, with the argument that only integrations use. */
+/** The result of `execMany` for a table target. */
+export interface ExecManyResult {
+  readonly affected: number;
+  readonly rejected?: readonly { record: number; error: { code: string; message: string; details?: unknown } }[] | undefined;
+}
+
+/** The `tx` of a transaction, with the arguments that only integrations use. */
 export interface TableExecutor {
-  execMany(sql: string, rows: readonly unknown[], options?: ExecManyOptions): { readonly affected: number };
+  execMany(sql: string, rows: readonly unknown[], options?: ExecManyOptions): ExecManyResult;
 }
 
 const execMany = (run: Run, target: Target & ExecManyOptions, sql: string, rows: readonly unknown[]): { affected: number } =>
@@ -99,7 +108,7 @@ class Transaction implements SqlExecutor {
   }
 
   execMany(sql: string, rows: readonly unknown[], options?: ExecManyOptions): { affected: number } {
-    return execMany(this.#run, options?.table ? { ...this.#target, table: options.table } : this.#target, sql, rows);
+    return execMany(this.#run, options?.table || options?.records ? { ...this.#target, table: options.table, records: options.records } : this.#target, sql, rows);
   }
 
   batches<R = Row>(sql: string, params?: SqlParams, size?: number, options?: { localTimes?: boolean }): IterableIterator<R[]> {

@@ -103,11 +103,17 @@ func (l *tableLoad) operate(name, args string) (any, error) {
 		return nil, service.Errorf(http.StatusBadGateway, service.CodeOutgoing, "the connection was lost")
 	case name == "sql.execMany":
 		rows := gjson.Get(args, "rows.#.v").Array()
-		if i := slices.IndexFunc(rows, func(v gjson.Result) bool { return v.Str == "check" }); i >= 0 {
-			return nil, violation(map[string]any{"row": i})
+		var rejected []any
+		for i, v := range rows {
+			switch skips := gjson.Get(args, "records").Exists(); {
+			case v.Str == "check" && skips:
+				rejected = append(rejected, map[string]any{"record": i, "error": violation(map[string]any{})})
+			case v.Str == "check" || v.Str == "unskippable":
+				return nil, violation(map[string]any{"row": i})
+			}
 		}
 		l.written += args
-		return map[string]any{"affected": len(rows)}, nil
+		return map[string]any{"affected": len(rows) - len(rejected), "rejected": rejected}, nil
 	case name == "sql.commit" && strings.Contains(l.written, `"deferred"`):
 		return nil, violation(map[string]any{})
 	case name == "integration.commit" && strings.Contains(l.written, `"drain"`) && !strings.Contains(args, `"end"`):
@@ -141,6 +147,10 @@ func TestOverlapChangesNoOperation(t *testing.T) {
 	}{
 		{"load", map[int]string{5: "check", 6: "invalid", 150: "query"}, `"written":227,"skipped":1,"rejected":2,"repeated":8`},
 		{"load", map[int]string{5: "deferred"}, `"rejected":1`},
+		{"load", map[int]string{5: "check", 110: "invalid", 150: "check", 210: "check"}, `"rejected":4`},
+		{"load", map[int]string{5: "check", 150: "deferred", 151: "check"}, `"rejected":3`},
+		{"load", map[int]string{5: "check", 150: "unskippable", 210: "check"}, `"rejected":3`},
+		{"load", map[int]string{5: "check", 150: "lost"}, "was lost"},
 		{"load", map[int]string{140: "invalid", 150: "throw"}, "failed"},
 		{"load", map[int]string{150: "unreadable"}, "cannot read"},
 		{"load", map[int]string{5: "lost", 150: "throw"}, "was lost"},
@@ -224,7 +234,19 @@ func TestRejectedRowsShareATransaction(t *testing.T) {
 	if !strings.Contains(log[len(log)-1], `"written":219,"skipped":1,"rejected":10`) {
 		t.Errorf("got %s", log[len(log)-1])
 	}
-	if counts["sql.begin"] != 4 || counts["integration.commit"] > 8 || counts["sql.execMany"] > 5+2*rejected || rows > 329+35*rejected {
-		t.Errorf("got the operations %v with %d rows; want one more transaction, and two short statements per rejection", counts, rows)
+	if counts["sql.begin"] != 4 || counts["integration.commit"] > 8 || counts["sql.execMany"] != 4 || rows != 329 {
+		t.Errorf("got the operations %v with %d rows; want only the first batch to be written twice", counts, rows)
+	}
+}
+
+// The index of a rejected record counts only those that the table has received.
+func TestLaterBatchesSkipRejectedRows(t *testing.T) {
+	testkit.Sequential(t)
+	t.Parallel()
+	l := newTableLoad(t)
+	l.background = true
+	log := strings.Join(l.load(t.Context(), "load", map[int]string{5: "check", 115: "invalid", 117: "check"}), "\n")
+	if n := strings.Count(log, "sql.execMany"); n != 4 || l.started != 3 || !strings.Contains(log, `"line":119,"reason":"violation"`) {
+		t.Errorf("got %d statements, %d of them in the background; want 4 and 3, and a violation in line 119", n, l.started)
 	}
 }

@@ -1,5 +1,6 @@
 // A transaction whose last execMany runs while the script continues.
 import type { SqlExecutor } from "@signalbox/sdk";
+import type { ExecManyResult } from "../sql";
 import type { TableWriter } from "./types";
 
 type Run = (op: string, args: object, check?: () => void) => unknown;
@@ -41,7 +42,7 @@ export class BackgroundTransaction {
   private readonly open: OpenTransaction;
   private mayDefer = false;
   /** Receives the result of the running statement. */
-  private running: { affected?: number } | undefined;
+  private running: Partial<ExecManyResult> | undefined;
 
   constructor(connection: string) {
     this.open = engine().beginTransaction((op, args, check) => this.operate(op, args, check), connection);
@@ -80,12 +81,16 @@ export class BackgroundTransaction {
   private operate(op: string, args: object, check: (() => void) | undefined): unknown {
     this.wait();
     if (op !== "sql.execMany" || !this.mayDefer || !tryStart(args, check)) return host(op, args, check);
-    const result: { affected?: number } = (this.running = {});
+    const result: Partial<ExecManyResult> = (this.running = {});
     const wait = (): void => { if (this.running === result) this.wait(); };
     return {
       get affected() {
         wait();
         return result.affected;
+      },
+      get rejected() {
+        wait();
+        return result.rejected;
       },
     };
   }

@@ -14,7 +14,7 @@ import type { Reopened } from "./reopened";
 import { receiptsOf, reconcile, type Resend, type ResendState } from "./resend";
 import { type FileContext, restoreUnmarkedPart, type RunFile, SingleFile, TrackedFile } from "./runfile";
 import { Spool } from "./spool";
-import { type Failure, type Part, TableStage } from "./tablestage";
+import { type Failure, type Part, type Rejected, TableStage } from "./tablestage";
 import { inQueryTransaction } from "./transaction";
 import type { Integration, Meta, RequestWriter, RunInfo } from "./types";
 
@@ -324,21 +324,21 @@ export class Delivery {
       this.writeSingly(items, stage);
       return;
     }
+    if (this.settleRows(items, stage, stage.writeSkipping(items))) return;
     const failure = stage.write(items, (parts) => { this.markWritten(items, stage, parts); });
     if (failure === undefined) return;
     if (items.length === 1) {
       this.rejectRows(items[0]!, failure);
     } else if (this.options.strict) {
       this.rejectRows(...stage.firstRejected(items, failure));
-    } else if (!this.writeAccepted(items, stage, failure)) {
+    } else if (!this.settleRows(items, stage, stage.writeAccepted(items, failure))) {
       this.writeTables(items.slice(0, items.length >> 1), stage);
       this.writeTables(items.slice(items.length >> 1), stage);
     }
   }
 
-  /** Returns false if nothing was written, because only separate transactions can tell which items are rejected. */
-  private writeAccepted(items: Item[], stage: TableStage, failure: Failure): boolean {
-    const rejected = stage.writeAccepted(items, failure);
+  /** Rejects the items that a write has omitted, and marks the others. Returns false if nothing was written. */
+  private settleRows(items: Item[], stage: TableStage, rejected: Rejected | undefined): boolean {
     if (rejected === undefined) return false;
     for (const [item, own] of rejected) this.rejectRows(item, own);
     const accepted = items.filter((item) => !rejected.has(item));

@@ -1,11 +1,12 @@
 // Writes batches to the tables that share a transaction, and finds the records that they reject.
-import type { SqlExecutor } from "@signalbox/sdk";
+import { ServiceError, type SqlExecutor } from "@signalbox/sdk";
 import { BackgroundTransaction, isDeferrable } from "./background";
 import { Invalid } from "./errors";
 import type { Item } from "./item";
 import { type Due, dueFor, type Outlet } from "./outlet";
 import type { Progress } from "./progress";
 import { detailsOf } from "./refusal";
+import { SkippingWrite } from "./tableskip";
 import { atomically, NoSavepoint, Savepoint } from "./transaction";
 import type { RunInfo, TableWriter } from "./types";
 
@@ -19,36 +20,18 @@ export interface Part extends Due {
 export interface Failure {
   outlet: Outlet;
   reason: string;
-  /** The index that the error has reported. If the write has several statements, it need not be that of a result. */
-  row: number | undefined;
   /** Only the commit has failed, as with a deferred constraint. */
   atCommit: boolean;
 }
 
-/** The number of items in the first write after a rejected one. It doubles, so a further rejection undoes few rows. */
-const restartSize = 32;
+/** The items that a write has omitted. */
+export type Rejected = Map<Item, Failure>;
 
 /** Throws the error unless the values have caused it. */
 function failureOf({ outlet, writer }: Part, error: unknown, atCommit = false): Failure {
   const reason = error instanceof Invalid ? error.message : writer.rejection(error);
   if (reason === undefined) throw error;
-  return { outlet, reason, row: detailsOf(error).row, atCommit };
-}
-
-/** Returns the index of the item whose result has the failure's index, or -1. */
-function suspectIn(items: Item[], { outlet, row }: Failure): number {
-  if (row === undefined) return -1;
-  let count = 0;
-  return items.findIndex((item) => {
-    count += dueFor(outlet, [item]).results.length;
-    return count > row;
-  });
-}
-
-/** Reports whether a write is one execMany with a row for each result. Its outcome then does not depend on how it is divided. */
-function isOneStatement(parts: Part[]): boolean {
-  const { writer, results } = parts[0]!;
-  return parts.length === 1 && isDeferrable(writer.write) && writer.isOneStatement?.(results) === true;
+  return { outlet, reason, atCommit };
 }
 
 function writeParts(tx: SqlExecutor, parts: Part[]): Failure | undefined {
@@ -70,6 +53,10 @@ export class TableStage {
   private readonly progress: Progress;
   /** The transaction of `start`. `finish` ends it, unless it has failed already. */
   private started: { parts: Part[]; finish: () => Failure | undefined } | undefined;
+  /** Like `started`, for `writeSkipping`. */
+  private startedSkipping: (() => Rejected | undefined) | undefined;
+  /** Skipping costs a savepoint per batch, so it starts with the first rejection. It stops if the node cannot do it. */
+  private skipping: "unused" | "active" | "stopped" = "unused";
   private hasSavepoints = true;
   private isTransactional: boolean | undefined;
 
@@ -91,7 +78,7 @@ export class TableStage {
     return this.isTransactional;
   }
 
-  /** Starts the transaction that the next `write` ends, and returns whether a statement is running in the background. */
+  /** Starts the transaction that the next `writeSkipping` or `write` ends, and returns whether a statement is running in the background. */
   start(items: Item[]): boolean {
     if (!this.outlets.every(({ writer }) => isDeferrable((writer as TableWriter).write)) || !this.canUndo(items)) return false;
     const parts = this.partsOf(items);
@@ -99,6 +86,11 @@ export class TableStage {
     if (last === undefined) return false;
     this.prepare(parts);
     const transaction = new BackgroundTransaction(this.connection);
+    const skipping = this.skippingWriteOf(items, parts);
+    if (skipping) {
+      this.startedSkipping = this.startSkipping(transaction, skipping);
+      return transaction.isRunning;
+    }
     const attempt = (part: Part, work: () => void): Failure | undefined => {
       try {
         work();
@@ -120,6 +112,32 @@ export class TableStage {
     for (const part of parts) failure ??= attempt(part, () => { transaction.write((tx) => { part.writer.write(tx, part.results); }, part === last); });
     this.started = { parts, finish: () => failure ?? attempt(last, () => { transaction.wait(); }) ?? commit() };
     return transaction.isRunning;
+  }
+
+  /**
+   * Lets the node write the items that the table accepts, and returns the others. If it returns undefined, nothing is
+   * written; use `write`.
+   */
+  writeSkipping(items: Item[]): Rejected | undefined {
+    const { startedSkipping } = this;
+    this.startedSkipping = undefined;
+    if (startedSkipping) return startedSkipping();
+    if (this.skipping !== "active" || this.started) return undefined;
+    const parts = this.partsOf(items);
+    const write = this.skippingWriteOf(items, parts);
+    if (write === undefined) return undefined;
+    this.prepare(parts);
+    let rejected: Rejected | undefined;
+    try {
+      atomically(this.run, this.connection, (tx) => {
+        write.run(tx);
+        rejected = write.rejected();
+      });
+    } catch (error) {
+      this.stopSkipping(error, rejected !== undefined);
+      return undefined;
+    }
+    return rejected;
   }
 
   /** Writes all items or none. `onCommit` gets what each table has received. */
@@ -150,13 +168,13 @@ export class TableStage {
    * Repeats a failed write in one transaction, and returns the items that it has omitted. It writes nothing and returns
    * undefined if the commit is rejected, or if the database cannot undo a part of the transaction.
    */
-  writeAccepted(items: Item[], failure: Failure): Map<Item, Failure> | undefined {
+  writeAccepted(items: Item[], failure: Failure): Rejected | undefined {
     if (failure.atCommit || !this.hasSavepoints) return undefined;
-    let rejected: Map<Item, Failure> | undefined;
+    if (this.skipping === "unused") this.skipping = "active";
+    let rejected = this.writeSkipping(items);
+    if (rejected) return rejected;
     try {
-      atomically(this.run, this.connection, (tx) => {
-        rejected = isOneStatement(this.partsOf(items)) ? this.writeInRanges(tx, items, failure) : this.writeInHalves(tx, items, failure);
-      });
+      atomically(this.run, this.connection, (tx) => { rejected = this.writeInHalves(tx, items, failure); });
       return rejected;
     } catch (error) {
       if (error instanceof NoSavepoint) this.hasSavepoints = false;
@@ -165,9 +183,9 @@ export class TableStage {
     }
   }
 
-  /** Bisects a write that reorders its rows. Its outcome can depend on where it is divided, so that must not change. */
-  private writeInHalves(tx: SqlExecutor, items: Item[], first: Failure): Map<Item, Failure> {
-    const rejected = new Map<Item, Failure>();
+  /** Bisects a write. If it reorders its rows, its outcome can depend on where it is divided, so that must not change. */
+  private writeInHalves(tx: SqlExecutor, items: Item[], first: Failure): Rejected {
+    const rejected: Rejected = new Map();
     const savepoint = new Savepoint(tx);
     const divide = (failed: Item[], failure: Failure): void => {
       if (failed.length === 1) {
@@ -183,37 +201,41 @@ export class TableStage {
     return rejected;
   }
 
-  /** Writes the items before the one that an error names, and continues after it. It bisects if the error names none. */
-  private writeInRanges(tx: SqlExecutor, items: Item[], first: Failure): Map<Item, Failure> {
-    const rejected = new Map<Item, Failure>();
-    const savepoint = new Savepoint(tx);
-    let suspect = suspectIn(items, first);
-    let certain: Failure | undefined; // the suspect's failure in this transaction
-    let failedTo = items.length; // the end of the last range that has failed
-    let size = restartSize;
-    const endOfRange = (from: number): number => {
-      if (from <= suspect) return Math.max(suspect, from + 1);
-      return from < failedTo ? (from + failedTo + 1) >> 1 : from + size;
+  private skippingWriteOf(items: Item[], parts: Part[]): SkippingWrite | undefined {
+    return this.skipping === "active" && parts.length === 1 ? SkippingWrite.of(items, parts[0]!) : undefined;
+  }
+
+  /** Returns the function that ends the transaction. */
+  private startSkipping(transaction: BackgroundTransaction, write: SkippingWrite): () => Rejected | undefined {
+    const fail = (error: unknown, atCommit: boolean): void => {
+      if (!atCommit) transaction.rollback();
+      this.stopSkipping(error, atCommit);
     };
-    for (let from = 0; from < items.length;) {
-      const range = items.slice(from, endOfRange(from));
-      const known = from === suspect ? certain : undefined;
-      const parts = known ? [] : this.partsOf(range);
-      const failure = parts.length === 0 ? known : savepoint.attempt(() => writeParts(tx, parts));
-      if (failure === undefined) {
-        if (from >= failedTo) size *= 2;
-        from += range.length;
-      } else if (range.length === 1) {
-        rejected.set(range[0]!, failure);
-        from++;
-        [suspect, failedTo, size] = [-1, from, restartSize];
-      } else {
-        suspect = from + suspectIn(range, failure);
-        certain = failure;
-        failedTo = from + range.length;
-      }
+    try {
+      transaction.write((tx) => { write.run(tx); }, true);
+    } catch (error) {
+      fail(error, false);
+      return () => undefined;
     }
-    return rejected;
+    return () => {
+      let rejected: Rejected | undefined;
+      try {
+        rejected = write.rejected();
+        transaction.commit();
+      } catch (error) {
+        fail(error, rejected !== undefined);
+        return undefined;
+      }
+      return rejected;
+    };
+  }
+
+  /** Throws the error, unless nothing was committed and ordinary writes may avoid it or find its record. */
+  private stopSkipping(error: unknown, atCommit: boolean): void {
+    const isRejection = this.outlets.some(({ writer }) => (writer as TableWriter).rejection(error) !== undefined);
+    const isPermanent = ServiceError.is(error, "sql_failed") && detailsOf(error).transient !== true;
+    if (!isRejection && (atCommit || !isPermanent)) throw error;
+    this.skipping = "stopped";
   }
 
   private prepare(parts: Part[]): void {

@@ -152,7 +152,7 @@ export interface TableWriter {
   /** Runs once per run, outside a transaction. */
   prepare?: (run: RunInfo) => void;
   write: (tx: SqlExecutor, results: Data[]) => void;
-  /** Reports whether `write` runs one execMany with a row for each of these results, so that an error's index names a result. */
+  /** Reports whether `write` runs one execMany with a row for each of these results, so that the node can skip rejected ones. */
   isOneStatement?: (results: Data[]) => boolean;
   /** Returns the reason if the values caused an error of `write` or of the commit. */
   rejection: (error: unknown) => string | undefined;
