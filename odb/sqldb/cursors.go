@@ -1,6 +1,7 @@
 package sqldb
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"regexp"
@@ -8,6 +9,9 @@ import (
 
 	"signalbox.internal/odb"
 )
+
+// beforeCursorKeys sorts before every key. Unlike the empty string, it is not NULL on Oracle.
+const beforeCursorKeys = "-"
 
 var cursorKey = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[a-z0-9_]{1,64}$`) })
 
@@ -55,24 +59,46 @@ func (db *DB) ReadCursor(ctx context.Context, name, after string, limit int) (en
 	if !validName(name, maxCursorName) {
 		return nil, nil
 	}
-	err = db.lookDurable(ctx, "read cursor", name, func(t *durableTx) error {
-		entries, err = t.readCursor(name, after, pageSize(limit, max(limit, 1)))
+	const op = "read cursor"
+	size := pageSize(limit, max(limit, 1))
+	if after == "" && replayOf(ctx) == nil {
+		return db.readFirstPage(ctx, op, name, size)
+	}
+	err = db.lookDurable(ctx, op, name, func(t *durableTx) error {
+		entries, err = t.readCursor(name, after, size)
 		return err
 	})
 	return entries, err
 }
 
+// readFirstPage reads the start of a cursor without a transaction, because every node polls some small ones.
+// Further pages need [postgresDurableSettings], or each could sort the rest of a large cursor.
+func (db *DB) readFirstPage(ctx context.Context, op, name string, limit int64) (entries []odb.CursorEntry, err error) {
+	err = db.readSlots.run(ctx, op, name, func() error {
+		err := db.query(ctx, readCursor, []any{name, beforeCursorKeys, limit}, func(rows *sql.Rows) (err error) {
+			entries = nil
+			for err == nil && rows.Next() {
+				entries, err = appendCursorEntry(entries, rows)
+			}
+			return err
+		})
+		return db.dialect.typed(ctx, op, name, err)
+	})
+	return entries, err
+}
+
 func (t *durableTx) readCursor(name, after string, limit int64) (entries []odb.CursorEntry, err error) {
-	if after == "" {
-		after = "-" // sorts before every key, and is not NULL on Oracle
-	}
-	err = t.each(readCursor, []any{name, after, limit}, func(rows *sql.Rows) error {
-		var e odb.CursorEntry
-		err := rows.Scan(&e.Key, &e.Value)
-		entries = append(entries, e)
+	err = t.each(readCursor, []any{name, cmp.Or(after, beforeCursorKeys), limit}, func(rows *sql.Rows) (err error) {
+		entries, err = appendCursorEntry(entries, rows)
 		return err
 	})
 	return entries, err
+}
+
+func appendCursorEntry(entries []odb.CursorEntry, rows *sql.Rows) ([]odb.CursorEntry, error) {
+	var e odb.CursorEntry
+	err := rows.Scan(&e.Key, &e.Value)
+	return append(entries, e), err
 }
 
 // CursorNames implements [odb.Cursors].

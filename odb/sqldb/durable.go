@@ -2,6 +2,7 @@ package sqldb
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"signalbox.internal/odb"
@@ -96,17 +97,18 @@ func (t *durableTx) queue(s statement, args ...any) {
 
 // insertAll defers the insertion of rows, several per statement if the database supports that.
 func (t *durableTx) insertAll(one, several statement, rows [][]any) {
-	for t.pool.stmts[several] != nil && len(rows) >= rowsAtOnce {
-		args := make([]any, 0, rowsAtOnce*len(rows[0]))
-		for _, row := range rows[:rowsAtOnce] {
-			args = append(args, row...)
-		}
-		t.queue(several, args...)
-		rows = rows[rowsAtOnce:]
-	}
-	for _, row := range rows {
+	for _, row := range t.insertGroups(several, rowsAtOnce, rows) {
 		t.queue(one, row...)
 	}
+}
+
+// insertGroups defers as many executions of an insert of size rows as possible, and returns the remaining rows.
+func (t *durableTx) insertGroups(insert statement, size int, rows [][]any) (rest [][]any) {
+	for t.pool.stmts[insert] != nil && len(rows) >= size {
+		t.queue(insert, slices.Concat(rows[:size]...)...)
+		rows = rows[size:]
+	}
+	return rows
 }
 
 // bytes binds an opaque value. An empty one is NULL, as it would be on Oracle.

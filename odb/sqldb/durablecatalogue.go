@@ -32,8 +32,10 @@ func lockQueuesText(n int) sqlText {
 }
 
 // multiRow is an insert of [rowsAtOnce] rows, for the servers that support it.
-func multiRow(insert string, columns int) sqlText {
-	text := insert + `VALUES ` + list(columns) + strings.Repeat(", "+list(columns), rowsAtOnce-1)
+func multiRow(insert string, columns int) sqlText { return multiRowOf(rowsAtOnce, insert, columns) }
+
+func multiRowOf(rows int, insert string, columns int) sqlText {
+	text := insert + `VALUES ` + list(columns) + strings.Repeat(", "+list(columns), rows-1)
 	return sqlText{by: map[string]string{"postgres": text, "mysql": text}}
 }
 
@@ -75,6 +77,7 @@ func queueTexts() map[statement]sqlText {
 		deleteQueue: {all: `DELETE FROM odb_queue WHERE name = ? AND messages = 0 AND postponed = 0`},
 
 		insertMessage:   {all: insertMessages + `VALUES ` + list(6)},
+		insertMessage4:  multiRowOf(few, insertMessages, 6),
 		insertMessage16: multiRow(insertMessages, 6),
 		messageSizes:    {all: `SELECT seq, bytes FROM odb_message WHERE queue = ? AND seq > ? ORDER BY seq {LIMIT}`},
 		readMessages:    {all: `SELECT seq, at_us, attempts, body` + messageRange + ` ORDER BY seq`},
@@ -91,6 +94,7 @@ func queueTexts() map[statement]sqlText {
 		findMessageIDs4:    {all: `SELECT hash, until_us FROM odb_message_id WHERE hash IN ` + list(few)},
 		findMessageIDs64:   {all: `SELECT hash, until_us FROM odb_message_id WHERE hash IN ` + list(many)},
 		insertMessageID:    {all: insertIDs + `VALUES ` + list(2)},
+		insertMessageID4:   multiRowOf(few, insertIDs, 2),
 		insertMessageID16:  multiRow(insertIDs, 2),
 		deleteMessageID:    {all: `DELETE FROM odb_message_id WHERE hash = ? AND until_us <= ?`},
 		expiredMessageIDs:  {all: `SELECT until_us FROM odb_message_id WHERE until_us <= ? ORDER BY until_us {LIMIT}`},

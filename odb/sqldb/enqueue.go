@@ -178,8 +178,8 @@ func (e *enqueuer) write() error {
 		}
 		ids = append(ids, []any{id, e.added[id]})
 	}
-	e.insertAll(insertMessageID, insertMessageID16, ids)
-	e.insertAll(insertMessage, insertMessage16, e.small)
+	e.insert(ids, insertMessageID16, insertMessageID4, insertMessageID)
+	e.insert(e.small, insertMessage16, insertMessage4, insertMessage)
 	for _, row := range e.large {
 		e.queue(insertMessage, row...)
 	}
@@ -187,4 +187,11 @@ func (e *enqueuer) write() error {
 		e.queue(insertDelayed, row...)
 	}
 	return nil
+}
+
+// insert is [durableTx.insertAll] with a third size of statement, because most batches have only a few dozen rows.
+func (e *enqueuer) insert(rows [][]any, sixteen, four, one statement) {
+	rows = e.insertGroups(sixteen, rowsAtOnce, rows)
+	rows = e.insertGroups(four, few, rows)
+	e.insertGroups(one, 1, rows)
 }

@@ -2,6 +2,8 @@ package sqldb
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"regexp"
 	"slices"
 	"sync"
@@ -21,18 +23,15 @@ func (db *DB) Mark(ctx context.Context, name string) (odb.Mark, error) {
 	if slices.Contains(ownMarks(), name) {
 		return m, odb.Errorf(odb.NotFound, op, name, "not set")
 	}
-	err := db.look(ctx, op, name, func(t *tx) error {
-		var at int64
-		there, err := t.has(readMark, []any{name}, &m.Value, &at)
-		if err == nil && !there {
-			err = odb.Errorf(odb.NotFound, op, name, "not set")
-		}
-		m.At = instant(at)
-		return err
-	})
-	if err != nil {
-		return odb.Mark{}, err
+	var at int64
+	err := db.glance(ctx, readMark, []any{name}, &m.Value, &at)
+	if errors.Is(err, sql.ErrNoRows) {
+		return odb.Mark{}, odb.Errorf(odb.NotFound, op, name, "not set")
 	}
+	if err != nil {
+		return odb.Mark{}, db.dialect.typed(ctx, op, name, err)
+	}
+	m.At = instant(at)
 	return m, nil
 }
 

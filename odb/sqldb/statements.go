@@ -231,6 +231,7 @@ const (
 	deleteQueue
 
 	insertMessage
+	insertMessage4
 	insertMessage16
 	messageSizes
 	readMessages
@@ -247,6 +248,7 @@ const (
 	findMessageIDs4
 	findMessageIDs64
 	insertMessageID
+	insertMessageID4
 	insertMessageID16
 	deleteMessageID
 	expiredMessageIDs
