@@ -40,7 +40,10 @@ type Config struct {
 	Work func(ctx context.Context, held *Held)
 	// Wants says whether to take a lease that has been free for so long; nil: at once.
 	Wants func(free time.Duration) bool
-	Log   *slog.Logger
+	// HolderActive reports whether another holder is known to be working. While it does, the lease is
+	// read only after a Hint and shortly before it would expire. nil means that this is never known.
+	HolderActive func() bool
+	Log          *slog.Logger
 }
 
 // Keeper takes a lease whenever it is free, and works while it holds it.
@@ -85,15 +88,35 @@ func (k *Keeper) Run(ctx context.Context) error {
 		k.succeed(ctx)
 	}
 	for ctx.Err() == nil {
-		pause := time.NewTimer(k.look(ctx))
-		select {
-		case <-ctx.Done():
-		case <-pause.C:
-		case <-k.hint:
+		pause := k.look(ctx)
+		for k.sleep(ctx, pause) && k.canSkipRead() {
+			pause = lookEvery
 		}
-		pause.Stop()
 	}
 	return nil
+}
+
+// sleep reports whether d has passed without a hint or the end of ctx.
+func (k *Keeper) sleep(ctx context.Context, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-ctx.Done():
+	case <-k.hint:
+	}
+	return false
+}
+
+// canSkipRead reports whether an active holder has the lease until well after the next read.
+func (k *Keeper) canSkipRead() bool {
+	if k.cfg.HolderActive == nil {
+		return false
+	}
+	seen := k.Seen()
+	heldByOther := seen.Err == nil && !seen.Mine && seen.Left > 2*lookEvery
+	return heldByOther && k.cfg.HolderActive()
 }
 
 // Watch only looks who has the lease, until ctx ends: so Seen is true after Run as well.

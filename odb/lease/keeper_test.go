@@ -103,6 +103,8 @@ type cable struct {
 	odb.Leases
 	cut  atomic.Bool
 	hang atomic.Bool // who asks waits for as long as it can
+
+	reads atomic.Int64
 }
 
 func (c *cable) broken(ctx context.Context) error {
@@ -116,6 +118,7 @@ func (c *cable) broken(ctx context.Context) error {
 }
 
 func (c *cable) ReadLease(ctx context.Context, name string) (odb.Lease, error) {
+	c.reads.Add(1)
 	if err := c.broken(ctx); err != nil {
 		return odb.Lease{}, err
 	}
@@ -134,6 +137,41 @@ func (c *cable) ReleaseLease(ctx context.Context, l odb.Lease) error {
 		return err
 	}
 	return c.Leases.ReleaseLease(ctx, l)
+}
+
+func TestActiveHolderIsReadRarely(t *testing.T) {
+	const ttl = 8 * time.Second
+	for _, end := range []string{"killed", "stopped"} {
+		t.Run(end, func(t *testing.T) {
+			meet(t, func(p *party) {
+				ctx, stopAll := context.WithCancel(p.Context())
+				defer stopAll()
+				holderCtx, stopHolder := context.WithCancel(ctx)
+				defer stopHolder()
+				holder, standby := &cable{Leases: p.db}, &cable{Leases: p.db}
+				var idle atomic.Bool
+				p.join(holderCtx, lease.Config{Holder: "a", Store: holder, TTL: ttl})
+				p.pass(100 * time.Millisecond)
+				p.join(ctx, lease.Config{Holder: "b", Store: standby, TTL: ttl, HolderActive: func() bool { return !idle.Load() }})
+				p.pass(time.Minute)
+				if reads := standby.reads.Load(); reads > 12 {
+					p.Errorf("%d reads in a minute", reads)
+				}
+				limit := ttl
+				if end == "killed" {
+					holder.cut.Store(true)
+				} else {
+					stopHolder()
+					idle.Store(true)
+					limit = 500 * time.Millisecond
+				}
+				p.pass(limit)
+				if len(p.begun) != 2 {
+					p.Errorf("no takeover within %s", limit)
+				}
+			})
+		})
+	}
 }
 
 func TestHandOver(t *testing.T) {
