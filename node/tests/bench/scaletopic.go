@@ -66,6 +66,7 @@ var topicMessages = flag.Int("topic-messages", 20_000, "messages that the group 
 type topicCost struct {
 	rate       float64 // messages per second
 	statements float64 // per message, including the nodes' background work
+	batchSize  float64 // messages per transaction that stores some
 }
 
 func (c *postgresCluster) measureTopics(ctx context.Context, received *deliveries) error {
@@ -81,6 +82,7 @@ func (c *postgresCluster) measureTopics(ctx context.Context, received *deliverie
 	c.statementsPerMessage = single.statements
 	c.report(c.measured("topic with a partition per node", partitioned.rate, "/s").Against("one partition", single.rate))
 	c.report(c.measured("statements per message with a partition per node", partitioned.statements, "").Against("one partition", single.statements))
+	c.report(c.measured("messages per commit with one partition", single.batchSize, ""))
 	c.report(c.measured("retries of publishers", float64(c.retries.Load()), ""))
 	c.report(c.measured("repeated deliveries", float64(received.repeated.Load()), ""))
 	return nil
@@ -100,9 +102,11 @@ func (c *postgresCluster) topicCost(ctx context.Context, topic string, received 
 		return topicCost{}, fmt.Errorf("%d of %d messages were delivered: %w", received.distinct.Load()-before, total, err)
 	}
 	seconds := time.Since(began).Seconds()
-	var statements float64
-	err = c.db.QueryRowContext(ctx, "SELECT sum(calls)::float8 FROM pg_stat_statements").Scan(&statements)
-	return topicCost{float64(total) / seconds, statements / float64(total)}, err
+	const query = `SELECT sum(calls)::float8, sum(calls) FILTER (WHERE query LIKE 'UPDATE odb_queue SET topic%')::float8
+		FROM pg_stat_statements`
+	var statements, commits float64
+	err = c.db.QueryRowContext(ctx, query).Scan(&statements, &commits)
+	return topicCost{float64(total) / seconds, statements / float64(total), float64(total) / commits}, err
 }
 
 // publishOnAllNodes returns the number of messages.

@@ -28,7 +28,7 @@ type clusterNode struct {
 	intercept atomic.Pointer[http.HandlerFunc]
 	enqueue   atomic.Pointer[func([]odb.Publication) ([]odb.Enqueued, error)]
 
-	polls, transactions, hints atomic.Int64
+	polls, transactions, hints, leaseReads atomic.Int64
 }
 
 // newCluster starts a node for each name.
@@ -43,6 +43,7 @@ func newCluster(t *testing.T, cfg topics.Config, c odb.Named[*odb.ChannelSpec], 
 	refusing := testkit.Address(t)
 	for i, n := range nodes {
 		cfg.Node, cfg.Store, cfg.IDExpiries = names[i], nodeStore{db, n}, db.idExpiries
+		cfg.Leases = nodeStore{db, n}
 		cfg.Peers = peer.NewNodes(peers[i].Nodes.Client, func() []member.View {
 			views := peers[i].Nodes.Views()
 			for j := range views {
@@ -96,6 +97,11 @@ func (s nodeStore) QueueStates(ctx context.Context) ([]odb.QueueState, error) {
 		}
 	}
 	return states, err
+}
+
+func (s nodeStore) ReadLease(ctx context.Context, name string) (odb.Lease, error) {
+	s.node.leaseReads.Add(1)
+	return s.database.ReadLease(ctx, name)
 }
 
 func (d *database) idExpiries(ctx context.Context, publications []odb.Publication) (expiries []int64, err error) {

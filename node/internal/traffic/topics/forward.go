@@ -118,25 +118,47 @@ func highestRanked(nodes []*member.View, queue string) (best *member.View) {
 // forward has a writer store requests, and sets their results. If the writer fails, this node stores them.
 func (f *forwarder) forward(to member.View, requests []*writeRequest) {
 	batch := newForwardedBatch(requests, f.m.cfg.Now())
-	reply, err := f.send(to, batch)
-	switch reply.Result {
+	var sending sync.WaitGroup
+	defer sending.Wait()
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	responses := make(chan writerResponse, 1)
+	sending.Go(func() {
+		reply, err := f.send(ctx, to, batch)
+		responses <- writerResponse{reply, err}
+	})
+
+	var response writerResponse
+	select {
+	case response = <-responses:
+	case <-time.After(f.m.cfg.ForwardWait): // the request stays open, because a repetition may need its response
+		response = writerResponse{forwardReply{Result: resultUnknown}, context.DeadlineExceeded}
+	}
+	if !to.Local {
+		f.m.metrics.forwarded.WithLabelValues(string(response.Result)).Add(float64(len(requests)))
+	}
+	switch response.Result {
 	case resultCommitted:
-		setOutcomes(requests, reply.Outcomes)
+		setOutcomes(requests, response.Outcomes)
 	case resultDeclined:
 		f.m.storeLocally(requests)
 	case resultFailed:
-		f.avoid(to, reply.Result, err)
+		f.avoid(to, response)
 		f.m.storeLocally(requests)
 	default:
-		f.avoid(to, reply.Result, err)
-		f.repeat(batch, requests)
+		f.avoid(to, response)
+		f.repeat(batch, requests, responses)
 	}
 }
 
+// writerResponse is the result of [forwarder.send].
+type writerResponse struct {
+	forwardReply
+	err error
+}
+
 // send passes a batch to its writer, which may be this node. The reply is valid even with an error.
-func (f *forwarder) send(to member.View, batch forwardedBatch) (reply forwardReply, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), f.m.cfg.ForwardWait)
-	defer cancel()
+func (f *forwarder) send(ctx context.Context, to member.View, batch forwardedBatch) (reply forwardReply, err error) {
 	if to.Local {
 		return f.receive(ctx, batch), nil
 	}
@@ -160,51 +182,9 @@ func wasNotReceived(err error) bool {
 	return ok && failure.Op == "dial"
 }
 
-func (f *forwarder) avoid(node member.View, result forwardResult, err error) {
-	f.m.log.Debug("cannot forward messages; storing them from this node", "writer", node.Name, "result", result, "error", err)
+func (f *forwarder) avoid(node member.View, response writerResponse) {
+	f.m.log.Debug("cannot forward messages; storing them from this node", "writer", node.Name, "result", response.Result, "error", response.err)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.avoided[node.ID] = writerFailure{node.Instance, time.Now()}
-}
-
-// repeat stores a batch that its writer may have committed or may still commit, and sets the results of its
-// requests. The IDs ensure that only the first of the two transactions stores a message.
-func (f *forwarder) repeat(batch forwardedBatch, requests []*writeRequest) {
-	again := &writeRequest{publications: batch.Publications}
-	f.m.storeLocally([]*writeRequest{again})
-	if again.err != nil {
-		for _, r := range requests {
-			r.err = outcomeUnknownError(again.err)
-		}
-		return
-	}
-	setOutcomes(requests, again.outcomes)
-	if committed := again.outcomes[len(requests)].Duplicate; committed { // the receipt
-		f.restoreOutcomes(batch, requests)
-		return
-	}
-	for _, r := range requests {
-		if r.outcomes[0].Full != "" {
-			r.err = outcomeUnknownError(errors.New("the backlog is full, but another node may still store the message"))
-		}
-	}
-}
-
-// restoreOutcomes clears the duplicate flag of the messages that the writer stored before its reply was lost.
-// Their IDs were stored at the same instant as the receipt, and those of real duplicates were not.
-func (f *forwarder) restoreOutcomes(batch forwardedBatch, requests []*writeRequest) {
-	ctx, cancel := context.WithTimeout(context.Background(), f.m.cfg.ForwardWait)
-	defer cancel()
-	expiries, err := f.m.cfg.IDExpiries(ctx, batch.Publications)
-	if err != nil {
-		f.m.log.Warn("cannot read message IDs; new messages may be reported as duplicates", "error", err)
-	}
-	storedAt := func(i int) int64 { return expiries[i] - batch.Publications[i].Remember.Microseconds() }
-	for i, r := range requests {
-		generatedID := r.publications[0].ID == ""
-		if generatedID || err == nil && storedAt(i) == storedAt(len(requests)) {
-			r.outcomes[0].Duplicate = false
-		}
-	}
-	f.m.wakeConsumers(batch.Publications) // the writer may have failed before it did
 }

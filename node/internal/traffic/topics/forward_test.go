@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
@@ -143,6 +145,28 @@ func TestForwardedOutcomes(t *testing.T) {
 	if n := origin.transactions.Load(); n > 0 {
 		t.Errorf("the origin ran %d transactions", n)
 	}
+	if got := origin.forwarded("committed"); got != 5 {
+		t.Errorf("the metric counts %v forwarded messages, want 5", got)
+	}
+}
+
+// forwarded returns the node's signalbox_topic_forwarded_total for a result.
+func (n *clusterNode) forwarded(result string) float64 {
+	n.t.Helper()
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(n.Manager)
+	families, err := registry.Gather()
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	for _, family := range families {
+		for _, m := range family.GetMetric() {
+			if family.GetName() == "signalbox_topic_forwarded_total" && m.GetLabel()[0].GetValue() == result {
+				return m.GetCounter().GetValue()
+			}
+		}
+	}
+	return 0
 }
 
 func TestNotForwarded(t *testing.T) {
@@ -223,12 +247,103 @@ func TestWriterFails(t *testing.T) {
 			origin.wantQueue(c, "first", "new", "next")
 
 			origin = start()
-			origin.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) { return nil, errAway })
+			ctx, giveUp := context.WithCancel(t.Context())
+			defer giveUp()
+			origin.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) {
+				if origin.transactions.Load() > 1 {
+					giveUp()
+				}
+				return nil, errAway
+			})
 			want := map[bool]string{true: topics.CodeUnavailable, false: topics.CodeOutcomeUnknown}[tc.notStored]
-			if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{}); codeOf(err) != want {
+			if _, err := origin.Publish(ctx, "", "orders", api.Publish{}); codeOf(err) != want {
 				t.Errorf("without an ODB, got %v, want %s", err, want)
 			}
+			_ = origin.Close() // waits for the repetition, which must end with its publisher
 		})
+	}
+}
+
+// failOnce has the node's next transaction fail with err, after its commit if commits is set.
+func (n *clusterNode) failOnce(err error, commits bool) {
+	n.onEnqueue(func(p []odb.Publication) ([]odb.Enqueued, error) {
+		n.enqueue.Store(nil)
+		if commits {
+			_, _ = n.db.Enqueue(n.t.Context(), p)
+		}
+		return nil, err
+	})
+}
+
+func TestRepetitionOutlastsAnOutage(t *testing.T) {
+	t.Parallel()
+	for name, fail := range map[string]func(origin, writer *clusterNode){
+		"lost request":       func(o, w *clusterNode) { w.freeze(); o.failOnce(errAway, false) },
+		"lost reply":         func(o, w *clusterNode) { w.loseReplies(); o.failOnce(errAway, false) },
+		"unconfirmed commit": func(o, w *clusterNode) { w.freeze(); o.failOnce(io.ErrUnexpectedEOF, true) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := channel(t, "a", `"name":"orders"`)
+			origin, writer := forwarding(t, topics.Config{}, c)
+			fail(origin, writer)
+			origin.wantPublished("1", false)
+			origin.wantQueue(c, "first", "1")
+		})
+	}
+}
+
+// The origin never reaches the ODB, so only the writer's late response can tell the outcome.
+func TestLateResponseDecides(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		writerErr error
+		code      string
+		queue     []string
+	}{
+		"committed":  {nil, "", []string{"first", "1"}},
+		"not stored": {errAway, topics.CodeUnavailable, []string{"first"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := channel(t, "a", `"name":"orders"`)
+			origin, writer := forwarding(t, topics.Config{ForwardWait: 50 * time.Millisecond}, c)
+			repeating, started := context.WithCancel(t.Context())
+			defer started()
+			origin.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) {
+				started()
+				return nil, errAway
+			})
+			writer.onEnqueue(func(p []odb.Publication) ([]odb.Enqueued, error) {
+				<-repeating.Done()
+				if tc.writerErr != nil {
+					return nil, tc.writerErr
+				}
+				return writer.db.Enqueue(t.Context(), p)
+			})
+			out, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "1"})
+			if codeOf(err) != tc.code || out.Duplicate {
+				t.Errorf("got %+v, %v; want the code %q", out, err, tc.code)
+			}
+			origin.wantQueue(c, tc.queue...)
+		})
+	}
+}
+
+// The receipt can be that of the origin's own unconfirmed attempt, while the writer can still store the message.
+func TestFullQueueAfterUnconfirmedRepetition(t *testing.T) {
+	t.Parallel()
+	c := channel(t, "a", `"name":"orders"`)
+	origin, writer := forwarding(t, topics.Config{}, c)
+	writer.freeze()
+	origin.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) {
+		if origin.transactions.Load() == 1 {
+			return nil, io.ErrUnexpectedEOF
+		}
+		return []odb.Enqueued{{Full: c.ID}, {Duplicate: true}}, nil
+	})
+	if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "1"}); codeOf(err) != topics.CodeOutcomeUnknown {
+		t.Errorf("got %v, want %s", err, topics.CodeOutcomeUnknown)
 	}
 }
 

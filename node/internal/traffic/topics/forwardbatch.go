@@ -87,11 +87,7 @@ func (f *forwarder) admit(batches []*writeRequest) []batchPart {
 	return slices.DeleteFunc([]batchPart{admitted, declined}, func(p batchPart) bool { return len(p.requests) == 0 })
 }
 
-func decline(batches []*writeRequest) {
-	for _, r := range batches {
-		r.err = errDeclined
-	}
-}
+func decline(batches []*writeRequest) { setError(batches, errDeclined) }
 
 // idSet holds deduplication IDs with their topics.
 type idSet map[[2]string]bool

@@ -172,15 +172,15 @@ func (m *Manager) Run(ctx context.Context) error {
 	return nil
 }
 
-// Close waits for pending writes and wake-up hints, and then stops all sources and waits for them to exit.
+// Close waits for pending writes, stops all sources, and waits for them and for the last wake-up hints.
 func (m *Manager) Close() error {
 	m.writer.close()
 	m.forwarder.shared.close()
-	m.hints.close()
 	for _, s := range m.currentSources() {
 		s.stop()
 		<-s.done
 	}
+	m.hints.close()
 	return nil
 }
 

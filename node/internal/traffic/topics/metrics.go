@@ -10,6 +10,7 @@ import (
 
 type metrics struct {
 	published, duplicates, rejected  *prometheus.CounterVec
+	forwarded                        *prometheus.CounterVec
 	expired                          prometheus.Counter
 	messages, delayed, bytes, oldest *prometheus.Desc
 }
@@ -25,6 +26,7 @@ func newMetrics() *metrics {
 		published:  counter("published_total", "Messages that this node stored. The topic is empty for asynchronous HTTP channels.", "topic"),
 		duplicates: counter("duplicates_total", "Messages that this node ignored because their ID was already accepted.", "topic"),
 		rejected:   counter("rejected_total", "Publications that failed on this node, by error code.", "code"),
+		forwarded:  counter("forwarded_total", "Messages that this node passed to another node to share its transactions, by result. Unless that is committed, this node then wrote them itself.", "result"),
 		expired:    prometheus.NewCounter(prometheus.CounterOpts{Name: "signalbox_topic_expired_total", Help: "Messages that this node removed from pull subscriptions because their expiration had passed."}),
 		messages:   gauge("messages", "Messages of a subscription that are waiting or being processed."),
 		delayed:    gauge("delayed_messages", "Messages of a subscription that are not yet due."),
@@ -52,7 +54,7 @@ func (m *metrics) countRejected(err error) error {
 // Describe implements prometheus.Collector.
 func (m *Manager) Describe(ch chan<- *prometheus.Desc) {
 	x := m.metrics
-	for _, c := range []*prometheus.CounterVec{x.published, x.duplicates, x.rejected} {
+	for _, c := range []*prometheus.CounterVec{x.published, x.duplicates, x.rejected, x.forwarded} {
 		c.Describe(ch)
 	}
 	x.expired.Describe(ch)
@@ -64,7 +66,7 @@ func (m *Manager) Describe(ch chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector. The backlog gauges come from the latest poll.
 func (m *Manager) Collect(ch chan<- prometheus.Metric) {
 	x, routes := m.metrics, m.routes.Load()
-	for _, c := range []*prometheus.CounterVec{x.published, x.duplicates, x.rejected} {
+	for _, c := range []*prometheus.CounterVec{x.published, x.duplicates, x.rejected, x.forwarded} {
 		c.Collect(ch)
 	}
 	x.expired.Collect(ch)

@@ -56,6 +56,9 @@ type partition struct {
 	work       chan struct{} // the queue may have new messages
 	delayedDue atomic.Bool   // delayed messages are due and can move into the queue
 	backlogged atomic.Bool   // the last poll found deliverable messages in the queue
+	draining   atomic.Bool   // messages left the queue between the last two polls
+	mayBeFree  atomic.Bool   // a hint to all nodes has arrived, so the lease must be read
+	removed    int64         // how many messages had left the queue at the last poll; only the poll uses it
 	term       atomic.Pointer[leaseTerm]
 
 	mu          sync.Mutex
@@ -74,7 +77,11 @@ func (p *partition) run(ctx context.Context) {
 			return
 		case <-p.work:
 		}
-		if interrupted := p.compete(ctx); interrupted && backoff.Sleep(ctx, retryPause) {
+		interrupted := p.compete(ctx)
+		if interrupted && p.backlogged.Load() {
+			p.m.hints.send(p.queue, p.m.runningPeers()) // see holderActive
+		}
+		if interrupted && backoff.Sleep(ctx, retryPause) {
 			p.wake(hintedLeaseDelay)
 		}
 	}
@@ -93,8 +100,8 @@ func (p *partition) compete(ctx context.Context) (interrupted bool) {
 	var started time.Time
 	elector := lease.New(lease.Config{
 		Store: p.m.cfg.Leases, Name: leaseOf(p.channel.ID, p.index).Name(), Holder: p.holderName(), TTL: p.m.cfg.LeaseTTL, Succeeds: true,
-		Alone: p.m.useLongLeases,
-		Log:   slog.New(warnOnlyHandler{p.log.Handler()}),
+		Alone: p.m.useLongLeases, HolderActive: p.holderActive,
+		Log: slog.New(warnOnlyHandler{p.log.Handler()}),
 		Wants: func(free time.Duration) bool {
 			if p.partitioned() {
 				return p.assignee() == p.m.cfg.Node || free >= takeoverDelay
@@ -122,6 +129,13 @@ func (p *partition) compete(ctx context.Context) (interrupted bool) {
 	return interrupted
 }
 
+// holderActive reports whether this node can skip a read of another node's lease: the polls show that the
+// queue is being consumed, no hint suggests that the lease is free, and the partition is not assigned to this node.
+func (p *partition) holderActive() bool {
+	hinted := p.mayBeFree.Swap(false)
+	return p.draining.Load() && !hinted && p.assignee() != p.m.cfg.Node
+}
+
 // wake signals that the queue may have new messages. stagger is how long to wait, per higher-ranked node,
 // before requesting the lease.
 func (p *partition) wake(stagger time.Duration) {
@@ -139,6 +153,9 @@ func (p *partition) observe(state odb.QueueState, pollStarted time.Time) {
 		t.detectRestore(state, pollStarted)
 	}
 	p.backlogged.Store(state.Messages > 0)
+	removed := sampleOf(state, pollStarted).removed
+	p.draining.Store(removed > p.removed)
+	p.removed = removed
 	releases := p.pages == nil || p.index == 0 // one partition per queue releases its delayed messages
 	due := releases && state.Delayed > 0 && state.NextDue <= 0
 	if p.delayedDue.Store(due); due || state.Messages > 0 {

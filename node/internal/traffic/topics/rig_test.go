@@ -104,7 +104,7 @@ func newRig(t *testing.T, db *database, cfg topics.Config, channels ...odb.Named
 		db.Store(openDB(t))
 	}
 	cfg.Node, cfg.Store = cmp.Or(cfg.Node, odb.NewID()), cmp.Or[topics.Store](cfg.Store, db)
-	cfg.Leases, cfg.Configuration, cfg.Log = db, db, slog.New(slog.DiscardHandler)
+	cfg.Leases, cfg.Configuration, cfg.Log = cmp.Or[odb.Leases](cfg.Leases, db), db, slog.New(slog.DiscardHandler)
 	cfg.Poll, cfg.Idle, cfg.LeaseTTL = cmp.Or(cfg.Poll, 20*time.Millisecond), cmp.Or(cfg.Idle, time.Hour), time.Hour
 	if cfg.Await == nil {
 		cfg.Await = func(context.Context, int64) error { return nil }

@@ -39,3 +39,33 @@ func TestStandbyWhileAnotherNodeHoldsTheLease(t *testing.T) {
 	}
 	r.settle(connector.Done, d)
 }
+
+// The lease lasts an hour, and the polls always show progress, so only the holder's hint can end the standby.
+func TestStandbyDoesNotReadTheLeaseOfAnActiveHolder(t *testing.T) {
+	t.Parallel()
+	c := channel(t, "a", `"name":"orders"`)
+	nodes := newCluster(t, topics.Config{}, c, "holder", "standby")
+	holder, standby := nodes[0], nodes[1]
+	holder.publish("1")
+	testkit.Eventually(t, "the publication's hint arrives", func() bool { return standby.hints.Load() > 0 })
+	held := holder.receive(c)
+	holder.next(held, "1")
+	standby.contended.Store(true) // which also raises the number of removed messages
+	standby.awaitPolls()
+	waiting := standby.receive(c)
+	testkit.Eventually(t, "the holder is known", func() bool {
+		name, _, _ := waiting.(connector.Elector).Standby()
+		return name == "holder"
+	})
+	before := standby.leaseReads.Load()
+	for range 15 { // longer than the interval of reads
+		standby.awaitPolls()
+	}
+	if reads := standby.leaseReads.Load() - before; reads > 0 {
+		t.Errorf("the lease was read %d times", reads)
+	}
+	if err := held.Close(); err != nil {
+		t.Fatal(err)
+	}
+	standby.settle(connector.Done, standby.next(waiting, "1"))
+}

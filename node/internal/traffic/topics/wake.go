@@ -91,6 +91,7 @@ func (m *Manager) wake(queue string) {
 		signal(m.repoll)
 	}
 	for _, p := range m.partitionsOf(queue) {
+		p.mayBeFree.Store(true)
 		p.wake(hintedLeaseDelay)
 	}
 }

@@ -55,9 +55,20 @@ type writeRequest struct {
 	forwardable  bool      // another node may store it
 	expires      time.Time // of another node's batch, by the cluster's clock
 
-	done     chan struct{}
-	outcomes []odb.Enqueued // one per publication, unless err is set
-	err      error          // a [*service.Error], or errDeclined
+	abandoned <-chan struct{} // closed when the caller no longer waits
+	done      chan struct{}
+	outcomes  []odb.Enqueued // one per publication, unless err is set
+	err       error          // a [*service.Error], or errDeclined
+}
+
+// isAwaited reports whether the caller still waits for the result.
+func (r *writeRequest) isAwaited() bool {
+	select {
+	case <-r.abandoned:
+		return false
+	default:
+		return true
+	}
 }
 
 // batchPart holds the requests of a batch that have the same destination.
@@ -91,7 +102,7 @@ func (w *writer) write(ctx context.Context, r *writeRequest) ([]odb.Enqueued, er
 		return nil, unavailableError(err)
 	}
 	defer w.memory.Release(size)
-	r.done = make(chan struct{})
+	r.abandoned, r.done = ctx.Done(), make(chan struct{})
 	if !w.add(r) {
 		return nil, unavailableError(errors.New("the node is stopping"))
 	}
@@ -219,9 +230,7 @@ func (m *Manager) storeLocally(requests []*writeRequest) {
 	defer cancel()
 	outcomes, err := m.cfg.Store.Enqueue(ctx, publications)
 	if err != nil {
-		for _, r := range requests {
-			r.err = writeFailure(err)
-		}
+		setError(requests, writeFailure(err))
 		return
 	}
 	setOutcomes(requests, outcomes)
@@ -247,5 +256,11 @@ func setOutcomes(requests []*writeRequest, outcomes []odb.Enqueued) {
 	for _, r := range requests {
 		n := len(r.publications)
 		r.outcomes, outcomes = outcomes[:n], outcomes[n:]
+	}
+}
+
+func setError(requests []*writeRequest, err error) {
+	for _, r := range requests {
+		r.err = err
 	}
 }
