@@ -21,6 +21,7 @@ func durableTests() map[string]func(*testing.T, *world) {
 		"queues/life of a message":      queueLife,
 		"queues/capacity":               queueCapacity,
 		"queues/deduplication":          deduplication,
+		"queues/uneven batch":           unevenBatch,
 		"queues/delay and purge":        delayAndPurge,
 		"queues/move":                   moveQueue,
 		"queues/storage usage":          messageUsage,
@@ -186,6 +187,23 @@ func deduplication(t *testing.T, d *durable) {
 		t.Error("an ID was forgotten")
 	}
 	d.counts("q", 7, 0, 7)
+}
+
+// unevenBatch publishes a number of messages that needs each size of a multi-row insert.
+func unevenBatch(t *testing.T, d *durable) {
+	var batch []odb.Publication
+	var want []string
+	for i := range 16 + 4 + 3 {
+		p := publication(fmt.Sprint("m", i), "q")
+		p.ID, p.Remember = fmt.Sprint("id", i), time.Hour
+		batch = append(batch, p)
+		want = append(want, fmt.Sprintf("%d:m%d", i+1, i))
+	}
+	d.publish(batch...)
+	if got := d.publish(batch...); slices.Contains(got, odb.Enqueued{}) {
+		t.Errorf("the second time, got %+v, want only duplicates", got)
+	}
+	d.holds(odb.QueueQuery{Queue: "q"}, strings.Join(want, " "))
 }
 
 func delayAndPurge(t *testing.T, d *durable) {
