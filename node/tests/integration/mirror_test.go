@@ -109,6 +109,7 @@ func TestMirror(t *testing.T) {
 			"corrected": mirrorCorrectedFile, "cut-value": mirrorCutValue, "entries": mirrorArchiveEntries, "other-key": mirrorChangedKey,
 			"numbered": mirrorNumberedEntries, "download": mirrorCutDownload, "header": mirrorHeader, "computed-header": mirrorComputedHeader,
 			"queried-header": mirrorQueriedHeader, "stale": mirrorRewritesOnlyIfStale, "excluded": mirrorExcludesUnchanged,
+			"response-header": mirrorHeaderOfResponse, "otherwise-header": mirrorHeaderOtherwise, "retried-header": mirrorRetriedHeader,
 		},
 	} {
 		t.Run(driver, func(t *testing.T) {

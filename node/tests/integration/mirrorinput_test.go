@@ -164,7 +164,7 @@ func mirrorSharedRow(s *site, db database) {
 
 // deployOrders mirrors headers and lines, and sends each line to an API, which fails for the note "fail". deliver takes
 // lines of sku, line, the header's qty and a note, and checks the number of accepted requests and the headers.
-func deployOrders(s *site, db database, steps, qty string) (deliver func(lines string, requests int, headers ...string)) {
+func deployOrders(s *site, db database, steps, qty string, replacements ...string) (deliver func(lines string, requests int, headers ...string)) {
 	var received atomic.Int32
 	s.serve("api", "retries: 0", func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "fail") {
@@ -180,8 +180,8 @@ func deployOrders(s *site, db database, steps, qty string) (deliver func(lines s
     fields: [{to: sku, value: sku}, {to: line, value: line}]
   - {name: api, connection: api, http: {method: POST}, fields: [{to: json.note, value: note}]}
 order: listed`
-	m := deployMirror(s, db, "targets:", "  - changed: {key: [sku, line]}\n"+steps+"targets:", "value: qty,", "value: "+qty+",", "order: listed", others,
-		"transport: file,", "transport: file, attempts: 1,")
+	m := deployMirror(s, db, append(replacements, "targets:", "  - changed: {key: [sku, line]}\n"+steps+"targets:", "value: qty,", "value: "+qty+",",
+		"order: listed", others, "transport: file,", "transport: file, attempts: 1,")...)
 	number := 0
 	return func(lines string, requests int, headers ...string) {
 		s.t.Helper()
@@ -191,10 +191,8 @@ order: listed`
 		if strings.Contains(lines, "fail") {
 			m.failed("500")
 			testkit.Succeeds(s.t, func() error {
-				if _, err := os.Stat(filepath.Join(s.in, file)); err == nil {
-					return fmt.Errorf("%s is still being retried", file)
-				}
-				return nil
+				_, err := os.Stat(filepath.Join(s.in, "failed", file)) // after its last attempt
+				return err
 			})
 		} else {
 			m.await(integrations.RunDone)
@@ -271,14 +269,67 @@ targets:`
 	deliver("4.csv", 1, "1 3 4")
 }
 
+const queryStep = "  - {name: total, lookup: {query: {connection: db, sql: 'SELECT :qty AS qty', params: {qty: qty}}}}\n"
+
 // The header needs a step that unchanged records do not reach.
 func mirrorQueriedHeader(s *site, db database) {
-	deliver := deployOrders(s, db, "  - {name: total, lookup: {query: {connection: db, sql: 'SELECT :qty AS qty', params: {qty: qty}}}}\n", "$total.qty")
+	deliver := deployOrders(s, db, queryStep, "$total.qty")
 	deliver("1,a,5,x 1,b,5,x 2,a,6,x", 3, "1,5", "2,6")
 	deliver("1,a,5,x 1,b,5,x 2,a,6,x", 0, "1,5", "2,6")
-	deliver("1,a,5,x 1,b,5,y 2,a,6,x", 1, "1,5", "2,6")
 	deliver("1,a,5,x 1,b,5,y 2,a,6,x", 2, "1,5", "2,6")
 	deliver("1,a,5,x 1,b,5,y 2,a,6,x", 0, "1,5", "2,6")
-	deliver("1,a,5,x 1,b,7,y 2,a,6,x", 1, "1,7", "2,6")
+	deliver("1,a,5,x 1,b,7,y 2,a,6,x", 2, "1,7", "2,6")
 	deliver("1,a,5,x 2,a,6,x", 1, "1,5", "2,6")
+	checkRepair(deliver)
+}
+
+// checkRepair continues after an input with the lines 1,a,5,x and 2,a,6,x. The second one is never sent again.
+func checkRepair(deliver func(lines string, requests int, headers ...string)) {
+	// A run overwrites a header and fails, without and with the remembered line.
+	for requests, failing := range []string{"1,c,9,fail 2,a,6,x", "1,a,5,x 1,c,9,fail 2,a,6,x"} {
+		deliver(failing, requests, "1,9", "2,6")
+		deliver("1,a,5,x 2,a,6,x", 1, "1,5", "2,6")
+		deliver("1,a,5,x 2,a,6,x", 0, "1,5", "2,6")
+	}
+	// A new line precedes the unchanged one, which then leaves.
+	deliver("1,b,7,x 1,a,5,x 2,a,6,x", 2, "1,5", "2,6")
+	deliver("1,b,7,x 2,a,6,x", 1, "1,7", "2,6")
+}
+
+func mirrorHeaderOfResponse(s *site, db database) {
+	s.serve("echo", "retries: 0", func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(body)
+	})
+	const echo = "  - {name: echo, connection: echo, http: {method: POST}, response: r, fields: [{to: json.qty, value: qty}]}\n  - name: table"
+	deliver := deployOrders(s, db, "", "$r.qty", "  - name: table", echo)
+	deliver("1,a,5,x 2,a,6,x", 2, "1,5", "2,6")
+	checkRepair(deliver)
+}
+
+func mirrorHeaderOtherwise(s *site, db database) {
+	s.serve("special", "retries: 0", func(http.ResponseWriter, *http.Request) {})
+	const routed = `  - {name: special, connection: special, http: {method: POST}, when: {field: note, is: equal, value: special}, fields: [{to: json.sku, value: sku}]}
+  - name: table
+    otherwise: true`
+	deliver := deployOrders(s, db, "", "qty", "  - name: table", routed)
+	deliver("1,a,5,x 2,a,6,x", 2, "1,5", "2,6")
+	checkRepair(deliver)
+	// In another batch than an unchanged line of the other route, a line adds a header, and then leaves.
+	const unchanged = "1,b,7,x 2,a,6,x 3,a,1,special"
+	deliver(unchanged, 1, "1,7", "2,6")
+	deliver(unchanged+filteredBatch+" 3,b,2,x", 1, "1,7", "2,6", "3,2")
+	deliver(unchanged, 1, "1,7", "2,6")
+	deliver(unchanged, 0, "1,7", "2,6")
+}
+
+// filteredBatch puts the following lines into another batch.
+var filteredBatch = strings.Repeat(" 9,a,gone,x", 1000)
+
+// The second attempt passes the first line too, and must then write the last one's header again.
+func mirrorRetriedHeader(s *site, db database) {
+	deliver := deployOrders(s, db, queryStep, "$total.qty", "transport: file,", "transport: file, attempts: 2, backoff: 10ms,")
+	deliver("1,a,5,x 2,a,6,x", 2, "1,5", "2,6")
+	deliver("1,a,5,x 2,a,6,x"+filteredBatch+" 1,c,9,fail", 1, "1,9", "2,6")
 }

@@ -297,7 +297,7 @@ export const builderCodes = {
   'builder.problem.mirror_changed': 'A mirror needs the key and the condition of unchanged records too. Move the step that detects changes after the steps that they depend on, and after a grouping.',
   'builder.problem.mirror_filter': 'A mirror would retain the row of an unchanged record that this step excludes. Move this step before the step that detects changes.',
   'builder.problem.mirror_incremental': 'The query’s rows are marked, so a later run may read only new ones, and the mirror would remove the others. Choose “Insert or update”.',
-  'builder.problem.mirror_lookup': 'Unchanged records do not pass a lookup by query or request, nor the steps after it, so the mirror can retain an excluded or outdated row. Move this step before the step that detects changes, or look up in a table.',
+  'builder.problem.mirror_lookup': 'Unchanged records do not pass a lookup by query or request, nor the steps after it, so the mirror can retain a row that they would now exclude. Move this step before the step that detects changes, or look up in a table.',
   'builder.problem.mirror_partial': 'A mirror needs a complete input, but the source accepts an incomplete response. Turn that off in the source, or choose “Insert or update”.',
   'builder.problem.mirror_removes': 'Every complete input removes the rows of {name} that it lacks, including those that others wrote. The preview and “Run with the sample” remove none.',
   'builder.problem.mirror_repeats': 'Records that share a row of {name} never count as unchanged, so every run delivers them to all targets. Choose another write mode for this table, or mirror it in a separate integration.',

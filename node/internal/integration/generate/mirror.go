@@ -81,11 +81,7 @@ func (g *generator) finishMirror(t *target, o *object) {
 	// An expression can read the field of any step.
 	isOpaque := slices.ContainsFunc(t.fields, func(f field) bool { return f.isMapped() && hasExpression(*f.Value) })
 	steps := g.stepsFor(func(name string) bool { return readsStep(t.reads, name) })
-	mapsUnchanged := !isOpaque && steps <= changed && !g.mapsInParts(t)
-	o.option("mapsUnchanged", mapsUnchanged)
-	if at := g.firstUnreplayed(changed); at >= 0 && !mapsUnchanged && sharesRows(t, g.m.Steps[changed].Changed) {
-		g.warn(index("steps", at), "mirror_lookup")
-	}
+	o.option("mapsUnchanged", !isOpaque && steps <= changed && !g.mapsInParts(t))
 }
 
 // firstUnreplayed returns the index of the first step after the step changed that unchanged records do not pass, or -1.

@@ -20,8 +20,8 @@ func TestProblemsOfMirrorsAndEmptyValues(t *testing.T) {
 		filter  = "{filter: {any: [{field: a, is: empty}, {field: c, is: empty}]}}"
 	)
 	for name, c := range map[string]struct {
-		source, steps, before, sql, key, when, code string
-		want                                        bool
+		source, steps, before, sql, key, value, when, code string
+		want                                               bool
 	}{
 		"webhook":             {source: "channel: {}", code: "mirror_source", want: true},
 		"file":                {code: "mirror_source"},
@@ -47,6 +47,7 @@ func TestProblemsOfMirrorsAndEmptyValues(t *testing.T) {
 		"filter after query":  {steps: changed + "," + query + "," + filter, code: "mirror_lookup", want: true},
 		"filter before query": {steps: changed + "," + filter + "," + query, code: "mirror_lookup"},
 		"skipping table":      {steps: changed + ", {name: l, lookup: {table: {table: a}, on_missing: skip}}", code: "mirror_lookup"},
+		"queried header":      {steps: lines + "," + query, value: "$l.b", code: "mirror_lookup"},
 		"header of lines":     {steps: lines, code: "mirror_repeats"},
 		"otherwise header":    {steps: lines, before: routed, when: "otherwise: true,", code: "mirror_repeats", want: true},
 		"row per record":      {steps: changed, before: routed, when: "otherwise: true,", code: "mirror_repeats"},
@@ -59,7 +60,7 @@ func TestProblemsOfMirrorsAndEmptyValues(t *testing.T) {
 		"erase":               {sql: "mode: update, on_empty: erase", code: "empty_erases"},
 	} {
 		problems := Validate(mustParse(t, "{source: {"+cmp.Or(c.source, "channel: {transport: file}")+"}, steps: ["+c.steps+"], targets: ["+c.before+
-			"{name: t, "+c.when+" sql: {driver: sqlite, table: t, key: a, "+cmp.Or(c.sql, "mode: mirror")+"}, fields: [{to: a, value: "+cmp.Or(c.key, "a")+"}, {to: b, value: b}]}]}"))
+			"{name: t, "+c.when+" sql: {driver: sqlite, table: t, key: a, "+cmp.Or(c.sql, "mode: mirror")+"}, fields: [{to: a, value: "+cmp.Or(c.key, "a")+"}, {to: b, value: "+cmp.Or(c.value, "b")+"}]}]}"))
 		if got := slices.ContainsFunc(problems, func(p model.Problem) bool { return p.Code == c.code }); got != c.want {
 			t.Errorf("%s: got %v, want %s to be reported: %t", name, problems, c.code, c.want)
 		}

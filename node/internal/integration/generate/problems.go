@@ -73,7 +73,7 @@ var messages = map[string]string{
 	// Warnings.
 	"mirror_removes":     "every complete input removes the rows of {name} that it lacks, including those that others wrote",
 	"mirror_incremental": "the query's rows are marked, so a later run may read only new ones, and mirror would remove the others; use upsert",
-	"mirror_lookup":      "unchanged records do not pass a lookup by query or request, nor the steps after it, so mirror can retain an excluded or outdated row; move this step before the step changed, or look up in a table",
+	"mirror_lookup":      "unchanged records do not pass a lookup by query or request, nor the steps after it, so mirror can retain a row that they would now exclude; move this step before the step changed, or look up in a table",
 	"mirror_repeats":     "records that share a row of {name} never count as unchanged, so every run delivers them to all targets; use upsert for this table, or mirror it in a separate integration",
 	"empty_erases":       "an empty value erases the stored value of {names}; set on_empty to retain to prevent that, or to erase to accept it",
 

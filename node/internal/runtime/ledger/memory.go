@@ -96,12 +96,18 @@ type rememberArgs struct {
 	Resumed     []int `json:"resumed"`
 	Confirm     bool  `json:"confirm"`
 	End         bool  `json:"end"`
+	Mirrored    bool  `json:"mirrored"`
 }
 
 func remember(ctx context.Context, a *attempt, in rememberArgs) (any, error) {
 	a.memory.Withhold(in.Undelivered, in.Resumed)
 	if in.Confirm {
 		a.memory.Confirm()
+	}
+	if in.Mirrored {
+		if err := a.memory.ForgetRows(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if in.End {
 		return nil, a.memory.Close(ctx)
@@ -115,6 +121,23 @@ func forgetKeys(ctx context.Context, a *attempt, in compareArgs) (any, error) {
 		keys = append(keys, key)
 	}
 	return nil, a.memory.Forget(ctx, keys)
+}
+
+type noteRowsArgs struct {
+	Digests []byte `json:"digests"`
+	Written int    `json:"written"` // the number of the first ones
+}
+
+func noteRows(ctx context.Context, a *attempt, in noteRowsArgs) (any, error) {
+	var written, unchanged []memory.RowUse
+	for row, key := range recordops.Digests(in.Digests) {
+		if len(written) < in.Written {
+			written = append(written, memory.RowUse{Row: row, Key: key})
+		} else {
+			unchanged = append(unchanged, memory.RowUse{Row: row, Key: key})
+		}
+	}
+	return a.memory.NoteRows(ctx, written, unchanged)
 }
 
 func forgetAbsent(ctx context.Context, a *attempt, _ struct{}) (any, error) {

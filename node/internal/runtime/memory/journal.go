@@ -188,6 +188,9 @@ func (j *journal) appendTable(ctx context.Context, w *writer) error {
 		}
 		o.put(key, *e, j.table.before[key])
 	}
+	for row, writer := range j.table.writers.All() {
+		o.putRow(row, *writer)
+	}
 	return j.append(ctx, w, o)
 }
 
@@ -195,7 +198,7 @@ func (j *journal) appendTable(ctx context.Context, w *writer) error {
 // oldest first, so that the remaining ones give the same table after any interruption.
 func (j *journal) compact(ctx context.Context, w *writer) error {
 	const slack = 1000 * segmentCost
-	if j.weight < 3*putSize*j.table.size()+slack {
+	if j.weight < 3*putSize*(j.table.size()+j.table.writers.Len())+slack {
 		return nil
 	}
 	obsolete := len(j.segments)

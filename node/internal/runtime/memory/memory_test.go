@@ -277,6 +277,25 @@ func TestForgetAbsent(t *testing.T) {
 	r.equal("passed", r.deliver(r.node(), records(1, 1, 2, 2, 3, 1)), "[2]")
 }
 
+func TestWritersOfRows(t *testing.T) {
+	r := newRig(t)
+	use := func(row, key int) RowUse { return RowUse{Row: spread(100 + row), Key: spread(key)} }
+	note := func(written, unchanged []RowUse) []int {
+		a := r.node().Begin(r.service, fmt.Sprint(r.runs.Add(1)))
+		shared, err := a.NoteRows(t.Context(), written, unchanged)
+		r.must(errors.Join(err, a.Close(t.Context())))
+		return shared
+	}
+	all := []RowUse{use(1, 1), use(1, 2), use(2, 3), use(3, 4)}
+	r.equal("one writer each", note([]RowUse{use(1, 1), use(2, 3)}, all), "[3]")
+	r.equal("a second writer", note([]RowUse{use(1, 2)}, all), "[0 1 2]")
+	r.deploy(2, "renamed", "job1")
+	r.equal("in the copied journal", []any{note(nil, all), note(nil, all), r.count(r.node())}, "[[0 1] [0 1] 0]")
+	a := r.node().Begin(r.service, "complete")
+	r.must(errors.Join(a.ForgetRows(t.Context()), a.Close(t.Context())))
+	r.equal("after a complete input", note(nil, all), "[]")
+}
+
 func TestLostResponse(t *testing.T) {
 	r := newRig(t)
 	s := r.node()

@@ -24,6 +24,8 @@ type table struct {
 	oldest  day // no entry was claimed earlier
 	// before has the digest with which an entry's run skipped records before its claim. Few entries have one.
 	before map[uint64]uint64
+	// writers has the key that has written each row; see [Attempt.NoteRows]. They do not count as keys.
+	writers digestmap.Map[uint64]
 }
 
 func (t *table) size() int { return t.entries.Len() }
@@ -47,6 +49,7 @@ func (t *table) put(key uint64, e entry, before uint64) {
 
 func (t *table) remove(key uint64) {
 	t.entries.Delete(key)
+	t.writers.Delete(key)
 	delete(t.before, key)
 }
 
@@ -100,6 +103,16 @@ func (o operations) cut(limit int) (first, rest operations) {
 	return o[:n], o[n:]
 }
 
+func (t *table) applyPut(key uint64, o operations) {
+	digest, before := binary.BigEndian.Uint64(o[9:]), binary.BigEndian.Uint64(o[21:])
+	if before == rowTag {
+		writer, _ := t.writers.Add(key)
+		*writer = digest
+		return
+	}
+	t.put(key, entry{digest: digest, run: binary.BigEndian.Uint32(o[17:]), claimed: day(binary.BigEndian.Uint16(o[29:]))}, before)
+}
+
 func (t *table) apply(o operations) error {
 	for ; len(o) > 0; o = o[o.firstSize():] {
 		if len(o) < o.firstSize() {
@@ -107,8 +120,7 @@ func (t *table) apply(o operations) error {
 		}
 		switch key := binary.BigEndian.Uint64(o[1:]); o[0] {
 		case opPut:
-			e := entry{digest: binary.BigEndian.Uint64(o[9:]), run: binary.BigEndian.Uint32(o[17:]), claimed: day(binary.BigEndian.Uint16(o[29:]))}
-			t.put(key, e, binary.BigEndian.Uint64(o[21:]))
+			t.applyPut(key, o)
 		case opConfirm:
 			if e := t.find(key); e != nil {
 				e.digest |= deliveredBit

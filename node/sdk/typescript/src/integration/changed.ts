@@ -33,6 +33,8 @@ export interface Remembered {
   confirm: boolean;
   /** Stores that, and lets other runs continue. */
   end?: boolean;
+  /** The mirrored tables equal the input, so it no longer matters which records have written their rows. */
+  mirrored?: boolean;
 }
 
 const keyless = "the key for detecting changes is empty; fill it in, or filter the record in an earlier step";
@@ -50,6 +52,7 @@ export const remembers = ({ steps = [] }: Integration): boolean => steps.some(is
 export class Comparison {
   /** Its index among the steps. */
   readonly index: number;
+  readonly precedesGroup: boolean;
 
   private readonly run: RunInfo;
   private readonly options: ChangedOptions;
@@ -66,6 +69,7 @@ export class Comparison {
   private readonly repeatedClaims = new Set<number>();
   /** The items that have passed, and are not settled. */
   private open: Item[] = [];
+  private anyPassedAgain = false;
 
   private constructor(run: RunInfo, integration: Integration, metaOf: Comparison["metaOf"]) {
     const { steps = [], targets } = integration;
@@ -75,8 +79,8 @@ export class Comparison {
     if (this.index !== steps.findLastIndex(isChanged)) throw new Invalid("an integration can have only one changed step");
     this.options = (steps[this.index] as ChangedStep).comparison;
     this.fields = JSON.stringify([this.options.key, this.options.compare ?? []]);
-    const isGrouped = steps.slice(this.index).some((step) => "groupBy" in step);
-    this.confirmsAtEnd = isGrouped || run.transaction !== undefined || targets.some(({ writer }) => writer.kind === "run");
+    this.precedesGroup = steps.slice(this.index).some((step) => "groupBy" in step);
+    this.confirmsAtEnd = this.precedesGroup || run.transaction !== undefined || targets.some(({ writer }) => writer.kind === "run");
     this.marksRows = targets.some((target) => mayMark(integration, target));
     this.mirrors = targets.flatMap(({ writer }) => (writer.kind === "table" && writer.mirroring ? [writer.mirroring] : []));
   }
@@ -108,11 +112,22 @@ export class Comparison {
     return passed;
   }
 
+  /** Lets an unchanged item pass. It needs no claim, because the targets receive the values that they have. */
+  passAgain(item: Item): void {
+    item.unchanged = false;
+    item.claims = [];
+    this.anyPassedAgain = true;
+  }
+
   /** Notes the outcomes of a batch that has passed the targets that do not wait for a file. */
   settle(items: Item[]): void {
     const claimed = this.confirmsAtEnd ? items.filter((item) => item.claims) : this.open;
     // A mirror would count a remembered record as present, although a later step excludes it.
-    this.report(claimed, (item) => !item.problem && !item.listed && !item.incomplete && (item.results !== undefined || this.mirrors.length === 0));
+    const isDelivered = (item: Item): boolean => !item.problem && !item.listed && !item.incomplete && (item.results !== undefined || this.mirrors.length === 0);
+    this.report(claimed, isDelivered);
+    if (!this.anyPassedAgain) return;
+    const lacking = items.filter((item) => item.claims?.length === 0 && !isDelivered(item));
+    this.forget(lacking.map((item) => item.changedKey!));
   }
 
   /** After a failure, remembers the records of the last batch whose mails and requests are complete. */
@@ -136,8 +151,8 @@ export class Comparison {
   }
 
   /** Call it once everything is delivered and committed. */
-  finish(): void {
-    if (this.run.remembers) memory.remember({ undelivered: [], resumed: [], confirm: true, end: true });
+  finish(mirrored: boolean): void {
+    if (this.run.remembers) memory.remember({ undelivered: [], resumed: [], confirm: true, end: true, mirrored });
   }
 
   /** It is one loop, because each call per record is measurable in QuickJS. */

@@ -12,7 +12,7 @@ import { Spool } from "./spool";
 import type { RemovalStatements } from "./statements";
 import { atomically, executorOf, inQueryTransaction } from "./transaction";
 import type { Batch, Data, Integration, Meta, RunInfo, Step, TableWriter, Target, Writer } from "./types";
-import { Replay, replayableSteps, type Replayed, withoutEffects } from "./unchanged";
+import { isComparable, isRewritable, Replay, replayableSteps, type Replayed, withoutEffects } from "./unchanged";
 
 type KeysOf = (record: Data, meta: Meta, ctx: Ctx) => Data[];
 
@@ -61,10 +61,10 @@ interface Table {
   target: Target;
   writer: TableWriter;
   mirroring: Mirroring;
-  /** Whether the values of all records that write a row can be compared. */
   comparable: boolean;
-  /** Whether unchanged records can be mapped too, so that the table can be rewritten without the other targets. */
   rewritable: boolean;
+  /** Set if a rewrite would omit an unchanged record, such as one whose expression uses a connection. */
+  hasUnmapped?: boolean;
   /** It may differ from what the step `changed` remembers. */
   stale: boolean;
   /** The keys of the input, as parameters, except those of the unchanged records in `writes`. */
@@ -110,13 +110,11 @@ function stepsToReplay(integration: Integration, tables: Table[]): Step[] {
 }
 
 function tablesOf(integration: Integration): Table[] {
-  const isStreamed = integration.steps?.some((step) => "groupBy" in step && step.streamed) === true;
-  const mapsAll = replayableSteps(integration).complete && !isStreamed;
   return integration.targets.flatMap((target, index) => {
     const { writer } = target;
     if (!isMirror(writer)) return [];
-    const comparable = !target.late && !target.otherwise;
-    const rewritable = comparable && (target.mapsUnchanged === true || mapsAll);
+    const comparable = isComparable(target);
+    const rewritable = isRewritable(integration, target);
     // Only the first attempt of a run learns that a table is not stale.
     return [{ index, target, writer, mirroring: writer.mirroring!, comparable, rewritable, stale: true, present: new Spool(), writes: new Spool(), unwritten: new Set(), count: 0 }];
   });
@@ -126,6 +124,8 @@ function tablesOf(integration: Integration): Table[] {
 export class Mirror {
   /** A digest of the records that were read from text so far. */
   content = "";
+  /** Whether the tables equal the input. */
+  isComplete = false;
 
   private readonly tables: Table[];
   private readonly laterSteps: Step[];
@@ -134,7 +134,8 @@ export class Mirror {
   private counted: boolean;
   private withheld: Withheld | undefined;
   private anyRecord = false;
-  private anyUnchanged = false;
+  /** Whether this attempt does not write some record: it is unchanged, or an earlier attempt has delivered it. */
+  private anyOmitted = false;
   private run!: RunInfo;
   private metaOf!: (item: Item) => Meta;
   private replay: Replay | undefined;
@@ -173,7 +174,7 @@ export class Mirror {
     this.anyRecord ||= items.length > 0;
     if (!this.counted && items.some((item) => item.results !== undefined || item.unchanged)) this.count();
     if (this.withheld) return;
-    this.anyUnchanged ||= items.some((item) => item.unchanged);
+    this.anyOmitted ||= items.some((item) => item.unchanged);
     const replayed = this.replay?.run(items);
     const included = replayed?.excluded.size ? items.filter((item) => !replayed.excluded.has(item)) : items;
     if (included !== items) this.excluded.add([...replayed!.excluded].map((item) => item.changedKey!));
@@ -184,6 +185,7 @@ export class Mirror {
   settle(items: Item[]): void {
     for (let i = 0, n = items.length; i < n; i++) {
       const item = items[i]!;
+      if (item.delivered) this.anyOmitted = true;
       if (!item.problem && !item.listed) continue;
       if (!item.results || !item.mirrorKeys) continue;
       for (const { target, unwritten } of this.tables) if (!item.delivered?.includes(target.name)) unwritten.add(item.id);
@@ -214,6 +216,7 @@ export class Mirror {
     }
     for (const table of this.tables) if (conflicting.has(table) && !table.stale) this.rewrite(table, comparison);
     mirrorOperation(this.withheld ? { withhold: this.withheld } : { removed: true, conflicting: [...conflicting].map(({ mirroring }) => mirroring.id) });
+    this.isComplete = !this.withheld;
     return removed;
   }
 
@@ -225,15 +228,23 @@ export class Mirror {
     for (let i = 0, n = items.length; i < n; i++) {
       const item = items[i]!;
       const keys = item.mirrorKeys?.[place];
-      // An unchanged record is not routed, so it may belong to another target than `otherwise`.
       if (keys && item.unchanged && !otherwise) {
-        addWrites(writes, item, keys, this.mapUnchanged(table, item, replayed));
+        const rows = this.mapUnchanged(table, item, replayed);
+        addWrites(writes, item, keys, rows);
+        if (keys.length > 0 && rows.length !== keys.length) table.hasUnmapped = true;
         table.count += keys.length;
         continue;
       }
       const own = item.results && !late ? item.results[index]! : this.unmappedKeys(mirroring, item);
       for (let j = 0; j < own.length; j++) present.push(own[j]);
-      if (keys && item.results && own.length > 0) addWrites(writes, item, keys, table.comparable ? own : []);
+      if (!keys) continue;
+      if (item.results && own.length > 0) {
+        addWrites(writes, item, keys, table.comparable ? own : []);
+      } else if (otherwise && (item.unchanged || item.results)) {
+        // An unchanged record is not routed, so it would retain a row that only another record has written.
+        for (const key of keys) writes.push({ key, owner: item.changedKey!, unrouted: true });
+        table.count += keys.length - own.length;
+      }
     }
     if (present.length > 0) table.present.add(mirroring.statements.bind(present));
     if (writes.length > 0) table.writes.add(writes);
@@ -242,7 +253,7 @@ export class Mirror {
 
   /** Writes the rows of all records in their order, as an input without the step `changed` would. Other targets get nothing. */
   private rewrite({ writer, writes, unwritten, rewritable }: Table, comparison: Comparison | undefined): void {
-    if (!rewritable || !this.anyUnchanged) return;
+    if (!rewritable || !this.anyOmitted) return;
     const isDue = ({ row, id }: RowWrite): boolean => row !== undefined && (id === undefined || !unwritten.has(id));
     // The next run passes a forgotten record, and reports why the table rejects it.
     for (const batch of writes.values()) comparison?.forget(rewriteRows(this.run, writer, batch.filter(isDue)));
@@ -303,8 +314,8 @@ export class Mirror {
         const check = tables.map((table) => findAbsent(tx, table, comparison));
         for (const [i, table] of tables.entries()) {
           const owners = comparison ? this.conflictingOwners(tx, table, check[i]!.absent) : [];
-          if (!table.rewritable) comparison?.forget(owners);
-          else if (owners.length > 0) conflicting.add(table);
+          if (!table.rewritable || table.hasUnmapped) comparison?.forget(owners);
+          if (table.rewritable && owners.length > 0) conflicting.add(table);
         }
         mirrorOperation({ check });
         comparison?.forgetAbsent();
@@ -356,7 +367,7 @@ function findAbsent(tx: SqlExecutor, { writer, mirroring, present, writes }: Tab
   tx.exec(statements.createPresent);
   try {
     for (const keys of present.drain()) tx.execMany(statements.addPresent, keys);
-    for (const batch of writes.values()) comparison?.forget(listSkipped(tx, statements, batch.filter((write) => write.id === undefined)));
+    for (const batch of writes.values()) comparison?.forget(listSkipped(tx, statements, batch.filter((write) => write.id === undefined && !write.unrouted)));
   } catch (error) {
     throw writer.rejection(error) === undefined ? error : new UnreadableKey();
   }

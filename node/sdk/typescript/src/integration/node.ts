@@ -27,6 +27,8 @@ export const memory = {
   compare: (digests: string, forgetAfter: string | undefined): Compared => host("integration.compare", { digests, forgetAfter }) as Compared,
   remember: (args: Remembered): void => { host("integration.remember", args); },
   forget: (digests: string): void => { host("integration.forget", { digests }); },
+  /** The first `written` rows are about to be written. Returns the indexes of the rows that another key has written. */
+  noteRows: (digests: string, written: number): number[] => (host("integration.noteRows", { digests, written }) as number[] | null) ?? [],
   forgetAbsent: (): void => { host("integration.forgetAbsent", {}); },
 };
 

@@ -96,6 +96,11 @@ export class Pipeline {
     return skipped;
   }
 
+  /** Passes items that the step `changed` has skipped through the later steps, none of which may be a group. */
+  resume(items: Item[]): void {
+    this.complete(items, this.comparison!.index + 1);
+  }
+
   /** The digest of a group's key; undefined for other items. */
   groupOf(item: Item): string | undefined {
     const step = this.integration.steps?.[this.groupAt] as GroupStep;

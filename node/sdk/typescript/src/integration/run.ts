@@ -19,6 +19,7 @@ import { deliverQuery } from "./querycommit";
 import { originOf, Reopened } from "./reopened";
 import { RepeatedKeys } from "./repeated";
 import { digestOf, type Resend, resendConflict, type ResendState } from "./resend";
+import { RowWriters } from "./rowwriters";
 import type { Batch, Counts, Data, Integration, RunInfo } from "./types";
 
 /** A smaller batch is a whole message, or the end of one. */
@@ -61,6 +62,7 @@ class Attempt {
   private reopened: Reopened | undefined;
   private readonly repeatedKeys: RepeatedKeys;
   private mirror: Mirror | undefined;
+  private rowWriters: RowWriters | undefined;
   private delivery!: Delivery;
   private pipeline!: Pipeline;
   private batches: Iterator<Batch> | undefined;
@@ -113,7 +115,7 @@ class Attempt {
     this.reopened?.resolve();
     this.delivery.requireComplete();
     if (info.omissions?.length) throw new Unrecoverable(info.omissions.join("; "));
-    this.pipeline.comparison?.finish();
+    this.pipeline.comparison?.finish(this.mirror?.isComplete === true);
   }
 
   private processRecords(info: RunInfo, read: () => Iterable<Batch>, resend?: Resend): void {
@@ -124,6 +126,7 @@ class Attempt {
     const { scope, strict, writeLog, reopened } = this;
     this.delivery = new Delivery(info, integration, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, reopened });
     this.mirror?.open(info, (item) => pipeline.metaOf(item));
+    this.rowWriters = RowWriters.of(info, integration, pipeline);
     this.batches = read()[Symbol.iterator]();
     let excluded = false;
     try {
@@ -170,6 +173,8 @@ class Attempt {
   }
 
   private deliver(items: Item[]): void {
+    if (this.mirror) this.rowWriters?.repair(items);
+    else this.rowWriters?.note(items);
     const repeated = this.repeatedKeys.find(items).length;
     this.overlap.settle();
     this.ahead = [];
@@ -178,6 +183,7 @@ class Attempt {
     this.account.note("repeated", repeated);
     this.delivery.restore(items);
     this.outdated?.check(items);
+    this.rowWriters?.reopen();
     if (this.mayOverlap(items) && this.delivery.start(items)) this.overlap.defer(() => { this.pipeline.preservingMeta(() => { this.pass(items); }); });
     else this.pass(items);
   }

@@ -15,6 +15,8 @@ export interface RowWrite {
   row?: Data;
   /** The ID of a record that has passed the step; absent for an unchanged one. */
   id?: string;
+  /** The record may belong to another target than this `otherwise` table. */
+  unrouted?: boolean;
 }
 
 /** The writes of an input, in its order. */
@@ -27,9 +29,10 @@ type ValueOf = (write: RowWrite) => string;
 const rememberedValues = "remembered";
 
 /** Is equal for the keys that differ only in case or accents. */
-const folded = (row: Data): string => JSON.stringify(row).toLowerCase().normalize("NFD").replace(/[\u0300-\u036f]/g, "");
+export const folded = (row: Data): string => JSON.stringify(row).toLowerCase().normalize("NFD").replace(/[\u0300-\u036f]/g, "");
 
-const textOf = (owner: unknown[]): string => JSON.stringify(owner.map((value: Data) => String(value ?? "").trim()));
+/** Is equal for equal keys at the step `changed`. */
+export const textOf = (owner: unknown[]): string => JSON.stringify(owner.map((value: Data) => String(value ?? "").trim()));
 
 /** Returns the folded keys that have several owners. */
 function similarKeys(records: Records, id: string, writes: RowWrites): Set<string> {

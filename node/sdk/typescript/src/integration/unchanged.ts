@@ -2,7 +2,7 @@
 import type { Ctx } from "@signalbox/sdk";
 import { Invalid } from "./errors";
 import type { Item } from "./item";
-import type { Data, Integration, Meta, RunInfo, Step, Transform } from "./types";
+import type { Data, Integration, Meta, RunInfo, Step, Target, Transform } from "./types";
 
 /** Returns a context that has only the dictionaries. Edited code must not call other systems for an unchanged record. */
 export const withoutEffects = (ctx: Ctx): Ctx => new Proxy({} as Ctx, {
@@ -17,6 +17,16 @@ export function replayableSteps({ steps = [] }: Integration): { steps: Step[]; c
   const later = steps.slice(steps.findIndex((step) => "comparison" in step) + 1) as Step[];
   const end = later.findIndex((step) => step.replay === undefined);
   return { steps: end < 0 ? later : later.slice(0, end), complete: end < 0 };
+}
+
+/** Reports whether the values of all records that write a row of a table can be compared. */
+export const isComparable = ({ late, otherwise }: Target): boolean => !late && !otherwise;
+
+/** Reports whether unchanged records can be mapped for a table, so that it can be rewritten without the other targets. */
+export function isRewritable(integration: Integration, target: Target): boolean {
+  const isStreamed = integration.steps?.some((step) => "groupBy" in step && step.streamed) === true;
+  const mapsAll = replayableSteps(integration).complete && !isStreamed;
+  return isComparable(target) && (target.mapsUnchanged === true || mapsAll);
 }
 
 /** What the steps have made of unchanged records. A record that one of them rejects is in neither. */
