@@ -94,6 +94,7 @@ func TestChanges(t *testing.T) {
 	s := newSite(t)
 	s.sub("rejections", changesAfterRejections)
 	s.sub("failed run", changesAfterFailure)
+	s.sub("few changes", changesOfManyBatches)
 	s.sub("group after", changesBeforeGroup)
 	s.sub("group before", changesOfGroups)
 	s.sub("file", changesInFile)
@@ -117,6 +118,33 @@ func changesAfterRejections(s *site) {
 	s.passes(partner, "A=7 B=2 C=4", "A=7")
 	s.equal("forgotten", []int{s.forgetKeys(s.Node, "b"), s.forgetKeys(s.Node, " B"), s.remembered()}, "[0 1 2]")
 	s.passes(partner, "A=7 B=2 C=4", "B=2")
+}
+
+// Most records are filtered, so that the others wait for those of later batches.
+func changesOfManyBatches(s *site) {
+	partner := s.deployChanges("changes-few", changedStep, "  - filter: {field: sku, is: not_equal, value: other}\n"+changedStep, "format: csv", "format: json")
+	spread := func(rows ...string) string {
+		var text strings.Builder
+		for _, row := range rows {
+			sku, qty, _ := strings.Cut(row, "=")
+			fmt.Fprintf(&text, `{"sku": %q, "qty": %q}, %s`, sku, qty, strings.Repeat(`{"sku": "other", "qty": "1"}, `, 1000))
+		}
+		return "[" + text.String() + `{"sku": "other", "qty": "1"}`
+	}
+	s.drop("1.csv", spread("A=1", "B=1", "C=x", "A=2", "A=2")+"]")
+	s.done(3, 5002, 1)
+	s.equal("accepted", partner.take(), "A=1 B=1 A=2")
+	s.drop("2.csv", spread("A=2", "B=2", "A=2"))
+	s.await(integrations.RunFailed)
+	s.equal("accepted of a truncated file", partner.take(), "B=2")
+	partner.fail("B", http.StatusInternalServerError)
+	s.drop("3.csv", spread("A=3", "B=3", "C=3")+"]")
+	s.await(integrations.RunFailed)
+	s.equal("accepted before a failure", partner.take(), "A=3")
+	partner.fail("", 0)
+	s.drop("4.csv", spread("A=3", "B=2", "C=3")+"]")
+	s.done(2, 3002, 0)
+	s.equal("accepted after it", partner.take(), "B=2 C=3")
 }
 
 func changesAfterFailure(s *site) {

@@ -95,6 +95,7 @@ func (l *Ledger) Operations() map[string]service.Operation {
 		"integration.compare": memoryOperation(l, l.compare), "integration.remember": memoryOperation(l, remember),
 		"integration.forget":       memoryOperation(l, forgetKeys),
 		"integration.forgetAbsent": memoryOperation(l, forgetAbsent),
+		"integration.storeClaims":  memoryOperation(l, storeClaims),
 		"integration.noteRows":     memoryOperation(l, noteRows),
 		"integration.mailed":       mailed, "integration.hasUnknownMail": hasUnknownMail,
 		"integration.responses":     l.responses,

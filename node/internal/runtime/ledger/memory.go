@@ -66,6 +66,7 @@ func (l *Ledger) beginMemory(ctx context.Context, a *attempt) error {
 type compareArgs struct {
 	Digests     []byte       `json:"digests"`
 	ForgetAfter odb.Duration `json:"forgetAfter"`
+	Postpone    bool         `json:"postpone"` // integration.storeClaims follows
 }
 
 func (l *Ledger) compare(ctx context.Context, a *attempt, in compareArgs) (any, error) {
@@ -82,6 +83,9 @@ func (l *Ledger) compare(ctx context.Context, a *attempt, in compareArgs) (any, 
 		records = append(records, memory.Record{Key: key, Values: values})
 	}
 	out, err := a.memory.Compare(ctx, records)
+	if err == nil && len(out.Passed) > 0 && !in.Postpone {
+		err = a.memory.StoreClaims(ctx)
+	}
 	a.compared += len(records)
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -89,6 +93,10 @@ func (l *Ledger) compare(ctx context.Context, a *attempt, in compareArgs) (any, 
 		err = l.save(ctx, a.progress) // so that the next attempt is recognized as the same run
 	}
 	return out, err
+}
+
+func storeClaims(ctx context.Context, a *attempt, _ struct{}) (any, error) {
+	return nil, a.memory.StoreClaims(ctx)
 }
 
 type rememberArgs struct {

@@ -61,8 +61,8 @@ func (s *Store) Begin(service odb.Definition, run string) *Attempt {
 	return &Attempt{store: s, service: service, journal: s.journalOf(service.ID), run: crc32.ChecksumIEEE([]byte(run)), withheld: map[uint64]bool{}}
 }
 
-// Compare returns the records that differ from the previous one with their key. Before it returns, it stores a claim for
-// each, so that its key counts as changed until [Attempt.Confirm].
+// Compare returns the records that differ from the previous one with their key. It claims each, so that its key counts
+// as changed until [Attempt.Confirm]. Call [Attempt.StoreClaims] before a target receives one.
 func (a *Attempt) Compare(ctx context.Context, records []Record) (out Comparison, err error) {
 	if a.writer == nil && a.unlocked == nil && !a.Repeat {
 		unchanged, err := a.areUnchanged(ctx, records)
@@ -87,8 +87,20 @@ func (a *Attempt) Compare(ctx context.Context, records []Record) (out Comparison
 				out.Passed = append(out.Passed, i)
 			}
 		}
-	}, func() bool { return len(out.Passed) > 0 })
+	}, never)
 	return out, err
+}
+
+func never() bool { return false }
+
+// StoreClaims stores the claims of all comparisons so far.
+func (a *Attempt) StoreClaims(ctx context.Context) error {
+	if a.failure != nil || len(a.unsaved) == 0 {
+		return a.failure
+	}
+	a.journal.mu.Lock()
+	defer a.journal.mu.Unlock()
+	return a.save(ctx)
 }
 
 // areUnchanged needs no lock, so that an unchanged message costs no write.

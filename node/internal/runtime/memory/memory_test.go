@@ -99,6 +99,9 @@ func (r *rig) compare(a *Attempt, batch []Record) []int {
 	r.t.Helper()
 	out, err := a.Compare(r.t.Context(), batch)
 	r.must(err)
+	if len(out.Passed) > 0 {
+		r.must(a.StoreClaims(r.t.Context()))
+	}
 	return out.Passed
 }
 
@@ -302,8 +305,10 @@ func TestLostResponse(t *testing.T) {
 	r.deliver(s, records(1, 1))
 	r.loseResponse = true
 	a := s.Begin(r.service, "failed")
-	if _, err := a.Compare(t.Context(), records(1, 2)); err == nil {
-		t.Fatal("a record passed without a stored claim")
+	_, err := a.Compare(t.Context(), records(1, 2))
+	r.must(err)
+	if a.StoreClaims(t.Context()) == nil {
+		t.Fatal("a claim counts as stored")
 	}
 	a.Confirm()
 	r.equal("Close fails", a.Close(t.Context()) != nil, true)

@@ -61,7 +61,7 @@ func (a *Attempt) ForgetRows(ctx context.Context) error {
 			a.unsaved.add(opForget, row)
 		}
 		t.writers = digestmap.Map[uint64]{}
-	}, func() bool { return false })
+	}, never)
 }
 
 // putRow uses the last day, so that no retention of an earlier release removes the entry.

@@ -53,6 +53,8 @@ export class Comparison {
   /** Its index among the steps. */
   readonly index: number;
   readonly precedesGroup: boolean;
+  /** If set, `storeClaims` must precede each delivery. */
+  postponesClaims = false;
 
   private readonly run: RunInfo;
   private readonly options: ChangedOptions;
@@ -65,6 +67,7 @@ export class Comparison {
   /** Replaces the node's memory in a preview, a trial or a test. */
   private readonly sample = new Map<string, string>();
   private claims = 0;
+  private storedClaims = 0;
   /** The claims of the records in `Compared.again`. */
   private readonly repeatedClaims = new Set<number>();
   /** The items that have passed, and are not settled. */
@@ -90,7 +93,7 @@ export class Comparison {
     return remembers(integration) ? new Comparison(run, integration, metaOf) : undefined;
   }
 
-  /** Returns the valid items that are new or changed. It marks each other one as unchanged, or sets its problem. */
+  /** Returns the valid items that are new or changed. It sets the problem of those that it rejects. */
   select(items: Item[]): Item[] {
     const { valid, rows } = this.read(items);
     if (valid.length === 0) return [];
@@ -98,7 +101,7 @@ export class Comparison {
     for (const i of digested.keyless ?? []) this.reject(valid[i]!, new Invalid(keyless));
     const keyed = digested.keyless ? valid.filter((item) => !item.problem) : valid;
     const keyedRows = digested.keyless ? rows.filter((_, i) => !valid[i]!.problem) : rows;
-    const compared = this.run.remembers ? memory.compare(digested.digests, this.options.forgetAfter) : this.compareWithinSample(digested.digests);
+    const compared = this.run.remembers ? memory.compare(digested.digests, this.options.forgetAfter, this.postponesClaims) : this.compareWithinSample(digested.digests);
     for (const i of compared.full ?? []) this.reject(keyed[i]!, new Invalid(full));
     const passed = (compared.passed ?? []).map((i) => keyed[i]!);
     for (const i of compared.passed ?? []) {
@@ -110,6 +113,11 @@ export class Comparison {
     for (const i of compared.again ?? []) this.repeatedClaims.add(keyed[i]!.claims![0]!);
     if (!this.confirmsAtEnd) this.open = this.open.concat(passed);
     return passed;
+  }
+
+  storeClaims(): void {
+    if (this.postponesClaims && this.claims > this.storedClaims) memory.storeClaims();
+    this.storedClaims = this.claims;
   }
 
   /** Lets an unchanged item pass. It needs no claim, because the targets receive the values that they have. */
@@ -160,14 +168,17 @@ export class Comparison {
     const { read } = this.options;
     const usesMeta = read.length !== 1;
     const hasMirrors = this.mirrors.length > 0;
-    const [valid, rows]: [Item[], Data[]] = [[], []];
+    const marksUnchanged = hasMirrors || this.precedesGroup;
+    const { meta } = this.run;
+    const valid: Item[] = [];
+    const rows: Data[] = [];
     for (let i = 0, count = 0, n = items.length; i < n; i++) {
       const item = items[i]!;
       if (item.problem !== undefined) continue;
       try {
-        rows[count] = read(item.record, usesMeta ? this.metaOf(item) : this.run.meta);
+        rows[count] = read(item.record, usesMeta ? this.metaOf(item) : meta);
         if (hasMirrors) this.addMirrorKeys(item, rows[count]);
-        item.unchanged = true;
+        if (marksUnchanged) item.unchanged = true;
         valid[count++] = item;
       } catch (error) {
         this.reject(item, this.namingKey(error));

@@ -45,7 +45,7 @@ export interface Item {
   sent?: boolean;
   /** The idempotency keys for the target that rejected it, by the ID of the request. */
   requests?: { [id: string]: string };
-  /** The step `changed` has skipped it. `record` is as it was at that step. */
+  /** The step `changed` has skipped it. `record` is as it was at that step. Only a mirror and a later group need it set. */
   unchanged?: boolean;
   /** The numbers of the claims that the step `changed` has made for it, or for a group's members. */
   claims?: number[];

@@ -24,7 +24,8 @@ export const ledger: Ledger = {
 
 /** The keys that the integration remembers between runs. */
 export const memory = {
-  compare: (digests: string, forgetAfter: string | undefined): Compared => host("integration.compare", { digests, forgetAfter }) as Compared,
+  compare: (digests: string, forgetAfter: string | undefined, postpone: boolean): Compared => host("integration.compare", { digests, forgetAfter, postpone }) as Compared,
+  storeClaims: (): void => { host("integration.storeClaims", {}); },
   remember: (args: Remembered): void => { host("integration.remember", args); },
   forget: (digests: string): void => { host("integration.forget", { digests }); },
   /** The first `written` rows are about to be written. Returns the indexes of the rows that another key has written. */

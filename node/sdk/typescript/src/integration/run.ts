@@ -1,6 +1,7 @@
 // One attempt to process a message, a job's run or a rejected record.
 import { type Ctx, ServiceError } from "@signalbox/sdk";
 import { Account, describe } from "./account";
+import { Backlog, mayPostpone } from "./backlog";
 import { remembers } from "./changed";
 import { conceal, setConfidential } from "./confidential";
 import { Delivery } from "./delivery";
@@ -68,6 +69,7 @@ class Attempt {
   private batches: Iterator<Batch> | undefined;
   private readonly hasBackground: boolean;
   private readonly overlap = new Overlap();
+  private readonly backlog: Backlog | undefined;
   /** Read, but not yet passed to the targets. */
   private ahead: Item[] = [];
   /** Passed to the targets, but not yet accounted for. */
@@ -86,6 +88,9 @@ class Attempt {
     this.outdated = begun.outdated && new OutdatedRecords(begun, integration, this.progress);
     this.mayRepeat = begun.open === true;
     this.hasBackground = begun.background === true;
+    // A strict run delivers the batches before its first rejection, and a resumed one must look up skipped records too.
+    const hasBacklog = info.remembers === true && !this.strict && !begun.resumed && mayPostpone(integration);
+    this.backlog = hasBacklog ? new Backlog() : undefined;
     this.repeatedKeys = new RepeatedKeys(info.records, integration.targets);
     this.scope = `${integration.name} ${begun.run}`;
   }
@@ -127,13 +132,15 @@ class Attempt {
     this.delivery = new Delivery(info, integration, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, reopened });
     this.mirror?.open(info, (item) => pipeline.metaOf(item));
     this.rowWriters = RowWriters.of(info, integration, pipeline);
+    if (this.backlog) pipeline.comparison!.postponesClaims = true;
     this.batches = read()[Symbol.iterator]();
     let excluded = false;
     try {
-      for (let next = this.batches.next(); !next.done; next = this.batches.next()) {
+      for (let next = this.nextBatch(); !next.done; next = this.nextBatch()) {
         if (next.value.excluded) excluded = true;
         this.processBatch(next.value, resend);
       }
+      this.deliverBacklog();
       if (!resend) for (const items of pipeline.groups()) this.deliver(items);
     } finally {
       this.overlap.end(); // its error precedes one of the next batch
@@ -148,10 +155,21 @@ class Attempt {
     if (info.transaction) this.delivery.prepareCommit();
   }
 
+  /** The records before a damaged part of the input are delivered. */
+  private nextBatch(): IteratorResult<Batch> {
+    try {
+      return this.batches!.next();
+    } catch (error) {
+      this.deliverBacklog();
+      throw error;
+    }
+  }
+
   private processBatch(read: Batch, resend: Resend | undefined): void {
     const { integration, pipeline } = this;
     const { changed = this.resend && integration.source.check?.(read.records), ...batch } = read;
     this.ahead = pipeline.itemsOf(this.resend && changed ? { ...batch, changed } : batch);
+    if (changed || batch.end !== undefined) this.deliverBacklog(); // either can fail the run
     if (changed) throw changed;
     this.mirror?.noteRead(batch);
     if (batch.end !== undefined) checkEnd(integration, batch, this.mirror);
@@ -181,6 +199,27 @@ class Attempt {
     this.open = items;
     this.mirror?.observe(items);
     this.account.note("repeated", repeated);
+    const skipped = this.backlog?.add(items);
+    if (skipped) this.postpone(skipped);
+    else this.send(this.backlog ? this.backlog.take().concat(items) : items);
+  }
+
+  /** Ends a batch whose other items are in the backlog. */
+  private postpone(skipped: Item[]): void {
+    this.open = [];
+    this.account.settle(skipped, 0);
+    if (this.backlog!.isFull) this.deliverBacklog();
+    if (this.pipeline.read > 1) this.account.commit();
+  }
+
+  private deliverBacklog(): void {
+    const items = this.backlog?.take() ?? [];
+    if (items.length > 0) this.send(items);
+  }
+
+  private send(items: Item[]): void {
+    this.open = items;
+    this.pipeline.comparison?.storeClaims();
     this.delivery.restore(items);
     this.outdated?.check(items);
     this.rowWriters?.reopen();
@@ -221,7 +260,7 @@ class Attempt {
       (this.pipeline as Pipeline | undefined)?.comparison?.abandon();
       this.writeLog.endBatch(true);
       // A batch that was read during a failed write counts as unread.
-      const open = this.overlap.hasFailed ? this.open : this.open.concat(this.ahead.splice(0));
+      const open = this.overlap.hasFailed ? this.open : this.open.concat(this.backlog?.take() ?? [], this.ahead.splice(0));
       if (!isFinal) for (const item of open) delete item.problem; // the retry decides
       account.abandon(open);
       account.settleCollected("unprocessed");
