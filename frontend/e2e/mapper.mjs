@@ -167,7 +167,7 @@ async function listOfRecords({ page, step, start, upload, part, append, select, 
 const order = (id) => `{"id": "${id}", "placed": "23.11.2026", "buyer": {"name": "Ada", "no": 12345678901234567890},
   "items": [{"sku": "A", "price": "1.249,50"}, {"sku": "B", "price": 2.5}]}`
 
-async function pagesWithLookup({ page, step, look, start, append, fill, select, counts, create, button, dialog, post, rows, remote }) {
+async function pagesWithLookup({ page, step, look, start, append, fill, select, counts, create, button, dialog, rows, remote }) {
   await step('a connection is set up midway, and the pages of its API are looked up in a table', async () => {
     await start('Copy from an API to a table', 'items')
     await fill('Path below the URL', '/items')
@@ -191,7 +191,7 @@ async function pagesWithLookup({ page, step, look, start, append, fill, select, 
     await counts(3, 2, 0, 1)
     await look('builder-lookup')
     await create('items')
-    await post('jobs/items/run', {})
+    await button('Run now').click()
     // Each page is written separately, and the schedule can add a second run.
     assert.deepEqual(await rows('items.db', 'SELECT DISTINCT code, stock FROM items ORDER BY code', 2), ['007|3', '010|12000'])
   })

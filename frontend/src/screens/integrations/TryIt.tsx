@@ -1,4 +1,4 @@
-// Sends a sample or a file through an integration's channel, and shows the rows of its tables.
+// Sends a sample or a file through an integration's channel or starts its job, and shows the rows of its tables.
 import { Button } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
@@ -13,6 +13,7 @@ import { pickFiles } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
 import { Panel } from '../../shared/ui/Panel'
 import { t } from '../../text'
+import { useControl } from './queries'
 import { Rows } from './Rows'
 
 interface Props {
@@ -20,17 +21,32 @@ interface Props {
   of: IntegrationSummary
   /** The editor's sample, which takes precedence over the stored one. */
   sample?: IntegrationSample | undefined
+  /** Offers to start the job, for a page whose header does not. */
+  scheduled?: boolean
 }
 
-export function TryIt({ cluster, of, sample }: Props): ReactNode {
+export function TryIt({ cluster, of, sample, scheduled = false }: Props): ReactNode {
   const [showsRows, setShowsRows] = useState(false)
   const channel = of.sources.find(({ type }) => ['http', 'file', 'topic'].includes(type))?.definition?.replace(/^channel\//, '')
   const hasRows = sees(cluster, 'developer') && of.targets.some(({ type, connection = '' }) => type === 'sql' && !of.missing_connections?.includes(connection))
   return (
     <>
       {channel && may(cluster, 'operator') && <Input cluster={cluster} of={of} sample={sample} channel={channel} onSent={() => setShowsRows(true)} />}
+      {scheduled && of.runnable && may(cluster, 'operator') && <RunNow cluster={cluster} of={of} onStarted={() => setShowsRows(true)} />}
       {hasRows && <Rows cluster={cluster} of={of} open={showsRows} onOpen={() => setShowsRows(true)} />}
     </>
+  )
+}
+
+function RunNow({ cluster, of, onStarted }: Props & { onStarted: () => void }) {
+  const control = useControl(cluster, of.name)
+  return (
+    <Panel title={t('try.title')}>
+      <div className="row wrap">
+        <Button loading={control.isPending} onClick={() => control.mutate('run', { onSuccess: onStarted })}>{t('integrations.run')}</Button>
+        <span className="quiet">{t('guide.test.job')}</span>
+      </div>
+    </Panel>
   )
 }
 

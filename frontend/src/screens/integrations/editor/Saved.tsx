@@ -20,7 +20,7 @@ import { sourceKind } from './parts'
 import type { Outcome } from './Save'
 
 export function Saved({ cluster, outcome, onRestart }: { cluster: Cluster; outcome: Outcome; onRestart: (() => void) | undefined }) {
-  const { model: { name }, saved, definitions, sample } = outcome
+  const { model: { name, source }, saved, definitions, sample } = outcome
   const summary = useIntegration(cluster.id, name).data
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => heading.current?.focus(), [])
@@ -40,7 +40,7 @@ export function Saved({ cluster, outcome, onRestart }: { cluster: Cluster; outco
       {saved.memory?.effect === 'outdated' && <div className="box warn" role="status">{t('builder.memory.retained')}</div>}
       {known && <NewApiKey value={known.secret} />}
       <KnownSecret value={known}>
-        {summary && <TryIt cluster={cluster} of={summary} sample={sample} />}
+        {summary && <TryIt cluster={cluster} of={summary} sample={sample} scheduled={Boolean(source.job)} />}
         <Usage cluster={cluster} outcome={outcome} />
       </KnownSecret>
       <RecentMessages cluster={cluster} filter={{ service: saved.service }} />
