@@ -7,7 +7,7 @@ import type { Opened } from '../../api/files'
 import * as api from '../../api/operations'
 import { may, sees } from '../../api/role'
 import type { Cluster, IntegrationSample, IntegrationSummary } from '../../api/types'
-import { type Attachment, ofBase64, ofFile } from '../../shared/send/message'
+import { type Attachment, ofBase64, ofFile, sampleName } from '../../shared/send/message'
 import { SendDialog } from '../../shared/send/Send'
 import { pickFiles } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
@@ -50,12 +50,13 @@ function RunNow({ cluster, of, onStarted }: Props & { onStarted: () => void }) {
   )
 }
 
-function useSample({ cluster, of: { name }, sample }: Props): Attachment | undefined {
+function useSample({ cluster, of: { name, sources }, sample }: Props): Attachment | undefined {
   const stored = useQuery({
     queryKey: ['c', cluster.id, 'integration-sample', name], enabled: sees(cluster, 'developer') && !sample?.content, retry: false, gcTime: 0,
     queryFn: ({ signal }) => api.showIntegrationSample(cluster.id, { name }, { signal }),
   }).data
-  if (sample?.content) return ofBase64(sample.name ?? 'sample', sample.content)
+  const pattern = sources.find(({ type }) => type === 'file')?.detail
+  if (sample?.content) return ofBase64(sample.name ?? sampleName(pattern), sample.content)
   return stored?.content ? ofBase64(stored.name ?? 'sample', stored.content, stored.content_type) : undefined
 }
 

@@ -22,6 +22,12 @@ export const ofFile = (file: OpenedFile): Attachment =>
 export const ofBase64 = (name: string, content: string, type?: string): Attachment =>
   ({ name, type, size: atob(content).length, base64: () => Promise.resolve(content) })
 
+/** A file name that matches the first of a channel's patterns. */
+export function sampleName(pattern = '*'): string {
+  const [first = ''] = pattern.replace(/\{([^,}]*)[^}]*\}|\[(.)[^\]]*\]/g, '$1$2').split(',')
+  return first.trim().replaceAll('*', 'sample').replaceAll('?', '1')
+}
+
 export const encoded = (text: string): string => base64Of(new TextEncoder().encode(text))
 export const decoded = (base64: string): string => new TextDecoder().decode(Uint8Array.from(atob(base64), (char) => char.charCodeAt(0)))
 
