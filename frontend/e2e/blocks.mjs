@@ -92,7 +92,7 @@ async function onlyChanges({ page, step, look, at, start, upload, part, select, 
 const catalog = (...lines) => ['SKU,Price', ...lines, ''].join('\n')
 const stored = 'SELECT SKU, Price FROM catalog ORDER BY SKU'
 
-async function mirror({ page, step, look, at, api, id, start, upload, part, select, counts, create, drop, rows, button, dialog }) {
+async function mirror({ page, step, look, at, api, start, upload, part, select, counts, create, drop, rows, button, dialog }) {
   await step('a mirror asks under To do before it removes most of its rows', async () => {
     const complete = catalog('A,1', 'B,2', 'C,3')
     await start('Mirror a file into a table', 'catalog')
@@ -106,7 +106,8 @@ async function mirror({ page, step, look, at, api, id, start, upload, part, sele
     await rows('catalog.db', stored, 3)
     drop('catalog-in', '2.csv', catalog('A,4'))
     await until(async () => (await api('todo')).body.items.some((one) => one.kind === 'removal'), 'the question')
-    await page.evaluate((to) => { location.hash = to }, `#/todo?cluster=${id.slice(0, 16)}`)
+    await at('/integrations/catalog')
+    await page.getByRole('row', { name: /2.csv.*The input lacks 2 of the 3 rows/ }).getByRole('link', { name: 'Decide' }).click()
     await page.getByText('2.csv lacks 2 of the 3 rows of the table catalog.').waitFor()
     assert.deepEqual(await rows('catalog.db', stored), ['A|4', 'B|2', 'C|3'])
     await look('todo-removal')
@@ -159,7 +160,7 @@ async function accountAndContact({ step, look, start, upload, part, select, coun
 const admission = (to) => `MSH|^~\\&|HIS|CLINIC|${to}|CLINIC|20270301083000||ADT^A01|1001|P|2.5\rPID|1||P-4711||Sample^Alex||19800214\r`
 const framed = (message) => `\v${message}\x1c\r`
 
-/** An MLLP server that accepts every message. */
+/** An MLLP server that accepts every message, except those of the patient UNKNOWN. */
 async function hl7Receiver() {
   const messages = []
   const server = createServer((socket) => {
@@ -168,8 +169,9 @@ async function hl7Receiver() {
       buffered += data
       if (!buffered.endsWith('\x1c\r')) return
       messages.push(buffered.slice(1, -2))
+      const result = buffered.includes('UNKNOWN') ? 'AE|1001|No such patient' : 'AA|1001'
       buffered = ''
-      socket.write(framed('MSH|^~\\&|||||20270301083001||ACK|1|P|2.5\rMSA|AA|1001\r'))
+      socket.write(framed(`MSH|^~\\&|||||20270301083001||ACK|1|P|2.5\rMSA|${result}\r`))
     })
   })
   return { server, messages, port: await listen(server) }
@@ -183,7 +185,8 @@ async function send(port, message) {
   return reply?.toString()
 }
 
-async function hl7Feed({ page, step, look, at, start, upload, part, fill, group, create, button }) {
+async function hl7Feed(env) {
+  const { page, step, look, at, start, upload, part, fill, select, group, create, button } = env
   const [lab, billing, source] = await Promise.all([hl7Receiver(), hl7Receiver(), hl7Receiver()])
   await once(source.server.close(), 'close') // only its free port is needed
   await step('an HL7 feed is previewed with the field that changes for one receiver', async () => {
@@ -196,6 +199,7 @@ async function hl7Feed({ page, step, look, at, start, upload, part, fill, group,
       await fill('Port', String(port))
       await fill('Allowed private networks', '127.0.0.1')
     }
+    await select('If the receiver rejects a message', 'Stop this receiver')
     await fill('Field to change, such as MSH-5', 'MSH-5')
     await page.keyboard.press('Enter')
     await fill('Constant', 'LAB', group('MSH-5'))
@@ -215,5 +219,24 @@ async function hl7Feed({ page, step, look, at, start, upload, part, fill, group,
     await button('Resume delivery to receiver2').click()
     assert.equal(await until(() => billing.messages[0]), admission('SIGNALBOX'))
   })
+  await hl7Correction(env, source, lab)
   for (const { server } of [lab, billing]) server.close()
+}
+
+async function hl7Correction({ page, step, look, id, dialog, button }, source, lab) {
+  const of = (patient, to = 'LAB') => admission(to).replace('P-4711', patient)
+  await step('a rejected HL7 message is corrected, and its stopped receiver continues in order', async () => {
+    for (const patient of ['UNKNOWN', 'P-2']) await send(source.port, of(patient, 'SIGNALBOX'))
+    await page.getByRole('row', { name: /^receiver .*Stopped/ }).waitFor()
+    await page.getByText('The receiver rejected the message with AE: No such patient.').first().waitFor()
+    await page.evaluate((to) => { location.hash = to }, `#/todo?cluster=${id.slice(0, 16)}`)
+    await page.locator('.todo-card', { hasText: 'adt → receiver: 1 failed message' }).getByRole('button', { name: 'Correct…' }).click()
+    const input = dialog.getByLabel('Corrected input')
+    await input.fill((await input.inputValue()).replace('UNKNOWN', 'P-1'))
+    await look('correct-hl7')
+    await button('Resend corrected message').click()
+    await page.getByText('The corrected message succeeded.').waitFor()
+    await until(() => lab.messages.length >= 4, 'the waiting message')
+    assert.deepEqual(lab.messages.slice(1), [of('UNKNOWN'), of('P-1'), of('P-2')])
+  })
 }

@@ -3,6 +3,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useEffect } from 'react'
 import { clusterHealth } from '../api/findings'
 import { fewer, keepers } from '../api/health'
+import { useIntegrationsBehind } from '../api/integrations'
 import { stateWithoutHealth } from '../api/reachability'
 import { useOverview } from '../api/status'
 import { useTodo } from '../api/todo'
@@ -27,15 +28,16 @@ function useItemsBehind(cluster: Cluster, status: Status | undefined) {
 export function Health({ cluster }: { cluster: Cluster }) {
   const status = useOverview(cluster, 5_000)?.status
   const items = useItemsBehind(cluster, status)
+  const integrations = useIntegrationsBehind(cluster.id, status?.health?.findings.map((one) => one.name) ?? [])
   if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateBadge state={stateWithoutHealth(cluster)} />
   const { state, findings, omitted = 0 } = clusterHealth(status)
   const [first] = findings
   const others = findings.length + omitted - 1
   return (
     <>
-      <a className="health" data-state={state} href={href(['c', cluster.id])} title={findings.slice(0, 10).map((one) => listedTitle(one, items)).join('\n')}>
+      <a className="health" data-state={state} href={href(['c', cluster.id])} title={findings.slice(0, 10).map((one) => listedTitle(one, items, integrations)).join('\n')}>
         <StatusBadge tone={severityTone(state)} />
-        {first && <span className="cut">{listedTitle(first, items)}</span>}
+        {first && <span className="cut">{listedTitle(first, items, integrations)}</span>}
         {others > 0 && <span className="badge">+{number(others)}</span>}
       </a>
       <Majority cluster={cluster} status={status} />

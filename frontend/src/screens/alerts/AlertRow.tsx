@@ -1,4 +1,5 @@
 import { Button } from '@mantine/core'
+import { useIntegrationsBehind } from '../../api/integrations'
 import * as api from '../../api/operations'
 import { may } from '../../api/role'
 import { useTodo } from '../../api/todo'
@@ -7,7 +8,6 @@ import { actionOf } from '../../shared/health/action'
 import { Affected } from '../../shared/health/Affected'
 import { FindingCause } from '../../shared/health/FindingCause'
 import { listedTitle } from '../../shared/health/listed'
-import { useKnownIntegrations } from '../../shared/integrations/queries'
 import { href } from '../../shared/router/router'
 import { notifyFailure } from '../../shared/ui/notice'
 import { severityTone, StatusBadge } from '../../shared/ui/Status'
@@ -21,7 +21,7 @@ export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: 
   const change = useAlertChange(cluster.id)
   const subject = subjectOf(alert)
   const { items } = useTodo(cluster)
-  const integrations = useKnownIntegrations(cluster.id, subject.kind === 'service').data?.items
+  const integrations = useIntegrationsBehind(cluster.id, [subject.name])
   const acknowledge = () => change.mutate(() => api.acknowledgeAlert(cluster.id, { id: alert.id }), { onError: notifyFailure })
   return (
     <li className="alert-row">

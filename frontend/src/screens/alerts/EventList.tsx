@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core'
 import { History } from 'lucide-react'
+import { useKnownIntegrations } from '../../api/integrations'
 import type { AlertEvent, Cluster } from '../../api/types'
-import { useKnownIntegrations } from '../../shared/integrations/queries'
 import { href } from '../../shared/router/router'
 import { Blank, Shown } from '../../shared/ui/states'
 import { At } from '../../shared/ui/time'

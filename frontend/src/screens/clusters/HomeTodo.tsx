@@ -10,7 +10,7 @@ function useOpenItems(cluster: Cluster): { todo: ClusterTodo; count: TodoCount; 
   const todo = useTodo(cluster)
   const waiting = useWaitingRollouts()
   const rollouts = rolloutsOf(waiting.rollouts, cluster.id)
-  return { todo, count: countTodo([todo], { ...waiting, rollouts }), titles: [...rollouts.map(rolloutTitle), ...openItems(todo).slice(0, 10).map(titleOf)] }
+  return { todo, count: countTodo([todo], { ...waiting, rollouts }), titles: [...rollouts.map(rolloutTitle), ...openItems(todo).slice(0, 10).map((one) => titleOf(one))] }
 }
 
 export function TodoCell({ cluster }: { cluster: Cluster }): ReactNode {

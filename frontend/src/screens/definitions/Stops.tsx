@@ -1,10 +1,10 @@
 // What stops when a definition goes or is switched off: who refers to it, and who calls it.
 import { useQueries } from '@tanstack/react-query'
+import { useKnownIntegrations } from '../../api/integrations'
 import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
 import { useStats } from '../../api/queries'
 import type { Cluster, Definition, Figures } from '../../api/types'
-import { useKnownIntegrations } from '../../shared/integrations/queries'
 import { integrationAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { definitionLabel } from '../../shared/ui/kinds'

@@ -2,14 +2,17 @@
 import { Button } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import { may } from '../../api/role'
-import type { Cluster, IntegrationRun, IntegrationSummary, Message } from '../../api/types'
+import { useTodo } from '../../api/todo'
+import { type Cluster, Code, type IntegrationRun, type IntegrationSummary, type Message } from '../../api/types'
 import { CorrectDialog } from '../../shared/messages/Correct'
 import { Discard } from '../../shared/messages/Discard'
+import { FailureReason } from '../../shared/messages/FailureReason'
 import { groupsAt } from '../../shared/messages/queries'
 import { ResendDialog } from '../../shared/messages/Resend'
-import { errorText, titleOf } from '../../shared/messages/words'
+import { titleOf } from '../../shared/messages/words'
 import { withLabels } from '../../shared/integrations/labels'
-import { traceAt } from '../../shared/router/behind'
+import { RunError } from '../../shared/records/RunError'
+import { todoAt, traceAt } from '../../shared/router/behind'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
@@ -20,28 +23,35 @@ interface Props {
   cluster: Cluster
   of: IntegrationSummary
   runs: IntegrationRun[] | undefined
-  title?: string
-  help?: string
+  /** The target, if these are the messages of its queue. */
+  target?: string
 }
 
-export function FailedInputs({ cluster, of, runs = [], title = t('integrations.inputs'), help = t('integrations.inputs.help') }: Props): ReactNode {
+const sourceOf = (input: Message) => (input.transport === 'file' ? input.source?.split('/')[0] : titleOf(input))
+
+export function FailedInputs({ cluster, of, runs = [], target }: Props): ReactNode {
   const inputs = useFailedInputs(cluster.id, of)
   const [dialog, setDialog] = useState<{ correct?: Message; resend?: string[]; discard?: string[] }>({})
   const close = () => setDialog({})
   const { failed = 0 } = of
+  const title = target ? t('integrations.queues.failed', { target }) : t('integrations.inputs')
+  const help = target ? t('integrations.queues.failed.help', { target }) : t('integrations.inputs.help')
+  const hasQuestion = useTodo(cluster).items.some(({ kind, service }) => kind === 'removal' && service === of.service)
+  const awaitsDecision = (one: Message) => hasQuestion && one.code === Code.RemovalUnconfirmed
   const row = (one: Message) => (
     <tr key={one.id}>
       <td className="integration-text">
-        <a href={traceAt(cluster.id, one.cid, { message: one.id })}>{one.transport === 'file' ? one.source?.split('/')[0] : titleOf(one)}</a>
-        <div className="quiet small">{time(one.at)}</div>
+        <a href={traceAt(cluster.id, one.cid, { message: one.id })}>{target ? of.name : sourceOf(one)}</a>
+        <div className="quiet small integration-nowrap">{time(one.at)}</div>
       </td>
       <td>
-        {withLabels(errorText(one.error))}
+        {target ? <FailureReason of={one} /> : <RunError error={one.error} />}
         {[...new Set(runOf(one, runs)?.invalid)].map((text) => <div key={text} className="small">{withLabels(text)}</div>)}
-        {resendNotes(one, runs).map((note) => <div key={note} className="small warn-text">{note}</div>)}
+        {!awaitsDecision(one) && resendNotes(one, runs).map((note) => <div key={note} className="small warn-text">{note}</div>)}
       </td>
       <td>
-        {may(cluster, 'operator') && (
+        {awaitsDecision(one) && <div className="row end"><Button component="a" href={todoAt(cluster.id, of.service)}>{t('todo.action.confirm')}</Button></div>}
+        {!awaitsDecision(one) && may(cluster, 'operator') && (
           <div className="row end">
             {one.transport !== 'scheduler' && <Button variant="default" onClick={() => setDialog({ correct: one })}>{t('integrations.correct')}</Button>}
             {(['resend', 'discard'] as const).map((verb) => <Button key={verb} variant="default" onClick={() => setDialog({ [verb]: [one.id] })}>{t(`${verb}.go`)}</Button>)}

@@ -42,10 +42,7 @@ export function Queues({ cluster, of }: Props): ReactNode {
         </table>
       </Panel>
       {sees(cluster, 'support') && queues.map(({ name, target, service, rejected }) => (
-        <FailedInputs
-          key={name} cluster={cluster} of={{ ...of, service, failed: rejected, unresolved: 0 }} runs={undefined}
-          title={t('integrations.queues.failed', { target })} help={t('integrations.queues.failed.help', { target })}
-        />
+        <FailedInputs key={name} cluster={cluster} of={{ ...of, service, failed: rejected, unresolved: 0 }} runs={undefined} target={target} />
       ))}
     </>
   )

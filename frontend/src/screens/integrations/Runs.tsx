@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 import { sees } from '../../api/role'
 import type { Cluster, IntegrationRun } from '../../api/types'
-import { withLabels } from '../../shared/integrations/labels'
+import { RunError } from '../../shared/records/RunError'
 import { RunNotes } from '../../shared/records/RunNotes'
 import { traceAt } from '../../shared/router/behind'
 import { t, time, took } from '../../text'
@@ -18,7 +18,7 @@ export function Runs({ cluster, runs }: { cluster: Cluster; runs: IntegrationRun
             <td className="integration-nowrap">{sees(cluster, 'support') ? <a href={traceAt(cluster.id, run.cid)}>{time(run.started)}</a> : time(run.started)}</td>
             <td>
               <div className="row wrap"><Mark state={run.state} /> {run.file} <span className="quiet small">{took(Date.parse(run.updated) - Date.parse(run.started))}</span></div>
-              {run.error && <div className="small">{withLabels(run.error)}</div>}
+              {run.error && <div className="small"><RunError error={run.error} /></div>}
               <RunNotes run={run} />
             </td>
             <CountCells of={run.counts} />

@@ -1,6 +1,7 @@
 // The cluster's to-do items. They have no content here, because reading it is audited.
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { useIntegrationsBehind } from '../../api/integrations'
 import { may } from '../../api/role'
 import { type ClusterTodo, openItems } from '../../api/todo'
 import type { Rollout } from '../../api/types'
@@ -16,9 +17,10 @@ const shownItems = 5
 
 export default function Decisions({ todo, rollouts }: { todo: ClusterTodo; rollouts: Rollout[] }): ReactNode {
   const { cluster, omitted } = todo
+  const integrations = useIntegrationsBehind(cluster.id, todo.items.map((one) => one.subject))
   const rows = [
     ...rollouts.map((one) => ({ id: one.id, title: rolloutTitle(one), since: one.created, due: undefined, label: t('todo.action.review'), to: href(['rollouts', one.id]) })),
-    ...openItems(todo).map((one) => ({ id: one.id, title: titleOf(one), since: one.since, due: one.due, label: may(cluster, one.role) ? actionText(one) : t('todo.action.open'), to: todoAt(cluster.id, one.service ?? one.subject) })),
+    ...openItems(todo).map((one) => ({ id: one.id, title: titleOf(one, integrations), since: one.since, due: one.due, label: may(cluster, one.role) ? actionText(one) : t('todo.action.open'), to: todoAt(cluster.id, one.service ?? one.subject) })),
   ]
   const more = rows.length - shownItems + omitted
   return (

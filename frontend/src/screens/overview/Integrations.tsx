@@ -1,8 +1,8 @@
 // The cluster's integrations, those with a problem first. A cluster without any shows nothing.
 import type { ReactNode } from 'react'
+import { useKnownIntegrations } from '../../api/integrations'
 import type { Cluster, IntegrationSummary } from '../../api/types'
 import { IntegrationStatus } from '../../shared/records/IntegrationStatus'
-import { useKnownIntegrations } from '../../shared/integrations/queries'
 import { href } from '../../shared/router/router'
 import { Panel } from '../../shared/ui/Panel'
 import { StatusBadge } from '../../shared/ui/Status'

@@ -1,6 +1,7 @@
 // One item of the list: its subject, cluster, age and deadline, and the parts that complete it.
 import { Button } from '@mantine/core'
 import { type ComponentType, memo, type ReactNode } from 'react'
+import { useIntegrationsBehind } from '../../api/integrations'
 import { may, sees } from '../../api/role'
 import { isIntendedPause } from '../../api/todo'
 import type { Cluster, Rollout, TodoItem } from '../../api/types'
@@ -33,7 +34,7 @@ interface CardProps {
 /** It is memoized, because the list renders again whenever any cluster responds. */
 export const ItemCard = memo(function ItemCard({ cluster, current, item, start }: CardProps): ReactNode {
   const Body = bodies[item.kind] ?? Other
-  const title = titleOf(item)
+  const title = titleOf(item, useIntegrationsBehind(cluster.id, [item.subject]))
   const help = useOrphanedRecords(cluster, item) ? t('todo.help.removedIntegration') : helpOf(item)
   return (
     <article className="panel todo-card" data-kind={item.kind}>

@@ -1,5 +1,6 @@
 import { Button } from '@mantine/core'
 import { useState } from 'react'
+import { useIntegrationsBehind } from '../../api/integrations'
 import { useTodo } from '../../api/todo'
 import type { Cluster, Finding } from '../../api/types'
 import { t } from '../../text'
@@ -46,14 +47,14 @@ export function FindingList({ cluster, findings, omitted = 0, compact = false, l
 function CompactRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
   const { items } = useTodo(cluster)
   const { to } = actionOf(cluster, finding, items)
-  const title = listedTitle(finding, items)
+  const title = listedTitle(finding, items, useIntegrationsBehind(cluster.id, [finding.name]))
   return <li><StatusBadge tone={severityTone(finding.severity)} iconOnly /><a href={to} title={title}>{title}</a></li>
 }
 
 function FullRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
   const { items } = useTodo(cluster)
   const { label, to } = actionOf(cluster, finding, items)
-  const title = listedTitle(finding, items)
+  const title = listedTitle(finding, items, useIntegrationsBehind(cluster.id, [finding.name]))
   return (
     <li data-condition={finding.condition}>
       <StatusBadge tone={severityTone(finding.severity)} iconOnly />

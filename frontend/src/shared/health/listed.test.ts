@@ -22,3 +22,12 @@ it('an item covers only the findings that it resolves', () => {
   expect(isListed(finding(), [records])).toBe(true)
   for (const other of [{ condition: 'error_rate' }, { condition: 'unknown_outcome' }, { name: 'orders.create' }, { kind: 'channel' }]) expect(isListed(finding(other), [records])).toBe(false)
 })
+
+it('the item of a stopped queue covers the finding of its channel', () => {
+  const down = finding({ condition: 'channel_down', kind: 'channel', name: 'adt.queue.lab' })
+  const failed = { kind: 'failed_messages', failure: { sample: { channel: 'adt.queue.lab' } } } as TodoItem
+  const stopped = { ...failed, reason: 'queue_stopped' }
+  expect(isListed(down, [stopped])).toBe(true)
+  expect(isListed(down, [failed])).toBe(false)
+  expect(isListed({ ...down, name: 'adt' }, [stopped])).toBe(false)
+})

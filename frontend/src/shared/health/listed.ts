@@ -17,14 +17,17 @@ const serviceOf = (item: TodoItem): string => item.service ?? (isOfIntegration(i
 const itemsFor = ({ condition, kind, name }: Subject, items: readonly TodoItem[]): TodoItem[] =>
   items.filter((one) => kind === 'service' && itemKinds[condition]?.includes(one.kind) && serviceOf(one) === name)
 
-export const isListed = (finding: Finding, items: readonly TodoItem[]): boolean => itemsFor(finding, items).length > 0
+const isStoppedQueue = ({ condition, name }: Subject, items: readonly TodoItem[]): boolean =>
+  condition === 'channel_down' && items.some(({ reason, failure }) => reason === 'queue_stopped' && failure?.sample.channel === name)
+
+export const isListed = (finding: Finding, items: readonly TodoItem[]): boolean => itemsFor(finding, items).length > 0 || isStoppedQueue(finding, items)
 
 /** The item of an integration's rejected records, if they are all that a finding counts. */
 export const rejectedRecordsOf = (finding: Subject, items: readonly TodoItem[]): TodoItem | undefined =>
   itemsFor(finding, items).find(({ kind, count }) => kind === 'rejected_records' && count >= (finding.value ?? 0))
 
-/** Names the target whose queue a finding is about. */
-function receiverOf({ kind, name }: Subject, integrations: readonly IntegrationSummary[]): string | undefined {
+/** Names the target whose queue has that service or channel. */
+export function receiverOf({ kind, name }: Pick<Subject, 'kind' | 'name'>, integrations: readonly IntegrationSummary[]): string | undefined {
   for (const one of integrations) {
     const queue = one.queues?.find(({ service, channel }) => (kind === 'service' && service === name) || (kind === 'channel' && channel === name))
     if (queue) return `${one.name} → ${queue.target}`

@@ -1,11 +1,12 @@
 // What the pause of an integration means on other screens than its own.
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { useKnownIntegrations } from '../../api/integrations'
 import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { t } from '../../text'
 import { integrationAt } from '../router/behind'
-import { useControl, useKnownIntegrations } from './queries'
+import { useControl } from './queries'
 
 /** Shown with a channel of a paused integration. */
 export function PausedIntegration({ cluster, name }: { cluster: Cluster; name: string }): ReactNode {

@@ -1,18 +1,12 @@
 import { useMutation, type UseMutationResult, useQueries, useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query'
+import { useKnownIntegrations } from '../../api/integrations'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, IntegrationActivity, IntegrationSummary, List } from '../../api/types'
+import type { Cluster, IntegrationActivity, IntegrationSummary } from '../../api/types'
 import { t } from '../../text'
 import { notify, notifyFailure } from '../ui/notice'
 
 export const live = { staleTime: 0, refetchInterval: 3000 }
-
-/** For screens that only mention an integration. An earlier release has no list, and is not asked again. */
-export const useKnownIntegrations = (cluster: string, enabled = true): UseQueryResult<List<IntegrationSummary>> =>
-  useQuery({
-    queryKey: ['c', cluster, 'integrations'], enabled, retry: false, refetchInterval: ({ state }) => state.data !== undefined && 15_000,
-    queryFn: ({ signal }) => api.listIntegrations(cluster, {}, { signal }),
-  })
 
 /** The integrations of several clusters, by cluster ID. A list is empty while it is unknown. */
 export function useIntegrationLists(clusters: readonly string[]): ReadonlyMap<string, IntegrationSummary[]> {

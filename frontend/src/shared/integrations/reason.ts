@@ -42,6 +42,12 @@ function causeOf(reason: string): Cause | undefined {
 /** The reason that the receiver of a queue has given, if it is of a known form. */
 export const receiverText = (error: string): string | undefined => causeText(causeOf(error.replace(/^receiver_rejected: /, '')))
 
+/** Translates an HL7 receiver's rejection, and no other error. */
+export function hl7RejectionText(error: string): string | undefined {
+  const cause = causeOf(error)
+  return cause?.code === 'hl7_rejected' ? causeText(cause) : undefined
+}
+
 const position = /^(?:record|(.+?), line) (\d+), [^:]*: (.*)$/s
 
 /** The record's position and reason, without the stage. Returns undefined for an error of another form. */

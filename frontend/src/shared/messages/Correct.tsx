@@ -15,6 +15,7 @@ import { traceAt } from '../router/behind'
 import { go } from '../router/router'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
+import { notify } from '../ui/notice'
 import { phraseText } from '../ui/phrases'
 import { Failed, Shown } from '../ui/states'
 import { number, t } from '../../text'
@@ -37,7 +38,8 @@ export function CorrectDialog({ cluster, id, stay = false, notes = [], onClose }
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       if (result?.outcome !== 'done' || !result.cid) return
       onClose()
-      if (!stay) go(traceAt(cluster.id, result.cid))
+      if (stay) notify(t('correct.done'))
+      else go(traceAt(cluster.id, result.cid))
     },
   })
   const original = plan.data?.[0]?.editable

@@ -57,7 +57,7 @@ export function ResentItems({ cluster, items, planned = false }: { cluster: Clus
         <tbody>
           {items.slice(0, most).map(({ message, ...one }) => (
             <tr key={one.id} data-outcome={one.outcome}>
-              {planned && <td>{message ? <>{titleOf(message)}<div className="quiet small">{time(message.at)}</div></> : <code>{one.was}</code>}</td>}
+              {planned && <td className="resent-title">{message ? <>{titleOf(message)}<div className="quiet small">{time(message.at)}</div></> : <code>{one.was}</code>}</td>}
               <td className="resent-service">{one.service ?? '–'}</td>
               <td>
                 {planned && one.outcome === 'waiting' ? <div className="quiet">{message && <FailureReason of={message} />}</div> : <Result of={one} />}

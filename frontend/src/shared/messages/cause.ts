@@ -1,7 +1,7 @@
 // Explains why a call failed.
 import { Code, type Message, Text } from '../../api/types'
 import { type Key, optionalText, t } from '../../text'
-import { receiverText, rejectionText } from '../integrations/reason'
+import { hl7RejectionText, receiverText, rejectionText } from '../integrations/reason'
 import { causeText } from '../ui/Cause'
 import { errorSummary, errorText } from '../ui/callError'
 
@@ -32,6 +32,7 @@ function runText({ code = '', error = '' }: Pick<Message, 'code' | 'error'>): st
 
 /** Translates the error of a rejected record, or of a message that a queue's receiver has rejected; undefined for others. */
 function recordText({ code, error = '' }: Pick<Message, 'code' | 'error'>): string | undefined {
+  if (!code) return hl7RejectionText(error)
   if (code === 'receiver_rejected') return receiverText(error)
   return code === 'record_rejected' ? rejectionText(error) : undefined
 }

@@ -30,5 +30,6 @@ it.each([[{ sku: 1 }], [{ ...input, other: 1 }], [{ hl7: { segments: [header, { 
 
 it('shows the reason of the receiver', () => {
   expect(failureSummary({ code: 'receiver_rejected', error: 'lab: the receiver rejected the message with AE: Unknown ward' })).toContain('with AE: Unknown ward.')
+  expect(failureSummary({ error: 'lab: the receiver rejected the message with AE: Unknown ward' })).toContain('with AE: Unknown ward.')
   expect(failureSummary({ code: 'receiver_rejected', error: 'crm: status 422' })).toBe('The receiver rejected the message.')
 })

@@ -1,11 +1,13 @@
 // The words for a to-do item. A kind or action from a later release gets a general text.
 import { isOpen, isRevertible } from '../../api/rollouts'
-import type { Rollout, RolloutTarget, TodoItem } from '../../api/types'
+import type { IntegrationSummary, Rollout, RolloutTarget, TodoItem } from '../../api/types'
 import { type Key, optionalText, t } from '../../text'
+import { receiverOf } from '../health/listed'
 
-export function titleOf({ kind, reason, subject, count }: TodoItem): string {
+export function titleOf({ kind, reason, subject, count }: TodoItem, integrations: readonly IntegrationSummary[] = []): string {
+  const name = receiverOf({ kind: 'service', name: subject }, integrations) ?? subject
   const key = kind === 'paused' ? `todo.title.paused.${reason}` : `todo.title.${kind}`
-  return t(optionalText(key) === undefined ? 'todo.title.other' : key as Key, { name: subject, n: count })
+  return t(optionalText(key) === undefined ? 'todo.title.other' : key as Key, { name, n: count })
 }
 
 /** Whether the runs can continue only under their workflow's new name. A decision about a step comes first. */

@@ -4,6 +4,7 @@ import { noticeText, phraseText } from './phrases'
 
 const control = 'node/internal/integration/integrationadmin/control.go'
 const queues = 'node/internal/integration/integrationadmin/queues.go'
+const truncated = '%s may be truncated, because it does not end with a line break; its last records were not written, and no row was removed; %s'
 
 // Each row has a Go file, its format string, the arguments and the translation.
 test.each([
@@ -22,6 +23,13 @@ test.each([
     'node/internal/ops/backlog/orphans.go', 'channel %s: this change %s %s; an orphaned backlog is stored but not delivered until you run signalbox topics move %s CHANNEL',
     ['adt', 'would orphan', '3 waiting messages', 'q1'], 'messages of adt (3) remain stored',
   ],
+  [
+    'node/internal/runtime/ledger/removal.go',
+    'the input lacks %d of the %d rows of the table %s, which exceeds max_removed; its records are written, but no row was removed; confirm or decline the removal in To do (signalbox todo)',
+    ['2', '3', 'catalog'], 'The input lacks 2 of the 3 rows of the table catalog.',
+  ],
+  ['node/internal/runtime/ledger/truncation.go', truncated, ['the input', 'confirm or decline it in To do (signalbox todo)'], 'The input may be truncated'],
+  ['node/internal/runtime/ledger/truncation.go', truncated, ['p1.csv', 'confirm or decline it in To do (signalbox todo)'], 'p1.csv may be truncated'],
   [control, 'integration %s is paused; resume it to poll its source', ['pay'], 'pay is paused. Resume'],
   [control, 'integration %s has a failed run that will be retried automatically; wait for it, or first cancel the run %s of the job %s', ['pay', 'r1', 'nightly'], 'the page of the job nightly.'],
 ])('a sentence of %s is translated', (file, format, args, shown) => {

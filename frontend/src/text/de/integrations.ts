@@ -64,7 +64,7 @@ export const integrations = {
   'integrations.next': 'Nächster Lauf',
   'integrations.notRemoved': 'Es wurden keine Zeilen entfernt.',
   'integrations.notRemoved.correction': 'Die Eingabe wurde korrigiert. Die nächste vollständige Eingabe entfernt sie.',
-  'integrations.notRemoved.direct': 'Der Service wurde direkt aufgerufen. Liefern Sie eine Datei, oder starten Sie den Job.',
+  'integrations.notRemoved.direct': 'Der Dienst wurde direkt aufgerufen. Liefern Sie eine Datei, oder starten Sie den Job.',
   'integrations.notRemoved.empty': 'Die Eingabe oder eine Datei in ihrem Archiv enthält keine Datensätze. Prüfen Sie das sendende System.',
   'integrations.notRemoved.line': 'Siehe Zeile {line}.',
   'integrations.notRemoved.outdated': 'Eine neuere Eingabe hat die Tabelle geschrieben. Liefern Sie eine aktuelle Eingabe, damit die Tabelle ihr entspricht.',

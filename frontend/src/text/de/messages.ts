@@ -4,6 +4,7 @@ import type { Text } from '../text'
 export const messages = {
   'correct.attempt': 'Korrigiert gesendet',
   'correct.by': 'Korrigiert von',
+  'correct.done': 'Die korrigierte Nachricht war erfolgreich.',
   'correct.failed': 'Die korrigierte Nachricht war nicht erfolgreich. Das Original ist unverändert.',
   'correct.go': 'Korrigierte Nachricht senden',
   'correct.help': 'Die Nachricht wird mit der folgenden Eingabe erneut gesendet. Das Original bleibt erhalten, und das Audit-Log hält fest, wer sie korrigiert hat.',

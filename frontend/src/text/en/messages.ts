@@ -3,6 +3,7 @@ import type { Text } from '../text'
 export const messages = {
   'correct.attempt': 'Corrected resend',
   'correct.by': 'Corrected by',
+  'correct.done': 'The corrected message succeeded.',
   'correct.failed': 'The corrected message did not succeed. The original is unchanged.',
   'correct.go': 'Resend corrected message',
   'correct.help': 'The message is resent with the input below. The original is retained, and the audit log records who corrected it.',

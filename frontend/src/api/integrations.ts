@@ -1,0 +1,16 @@
+import { useQuery, type UseQueryResult } from '@tanstack/react-query'
+import * as api from './operations'
+import type { IntegrationSummary, List } from './types'
+
+/** For screens that only mention an integration. An earlier release has no list, and is not asked again. */
+export const useKnownIntegrations = (cluster: string, enabled = true): UseQueryResult<List<IntegrationSummary>> =>
+  useQuery({
+    queryKey: ['c', cluster, 'integrations'], enabled, retry: false, refetchInterval: ({ state }) => state.data !== undefined && 15_000,
+    queryFn: ({ signal }) => api.listIntegrations(cluster, {}, { signal }),
+  })
+
+const generatedName = /\.queue\.|\.run$/
+
+/** The integrations, for a title that names them instead of their parts. They are requested only if a name looks generated. */
+export const useIntegrationsBehind = (cluster: string, names: readonly string[]): IntegrationSummary[] | undefined =>
+  useKnownIntegrations(cluster, names.some((name) => generatedName.test(name))).data?.items
