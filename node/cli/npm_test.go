@@ -73,17 +73,9 @@ func TestPopularNPMPackages(t *testing.T) {
 	}
 	data := filepath.Join(t.TempDir(), "data")
 	n := nodetest.Up(t, binary, data)
-	const slowLoad = "top-level code ran for more than" // that limit is wall time, which a busy machine exceeds
-	testkit.Succeeds(t, func() error {
-		code, stdout, stderr := run(t, "deploy", dir, "--dir", data)
-		if strings.Contains(stdout+stderr, slowLoad) {
-			return errors.New(stdout + stderr)
-		}
-		if code != 0 || !strings.HasPrefix(stdout, "package npm deployed") {
-			t.Fatalf("exit code %d, want 0 and no warnings:\n%s%s", code, stdout, stderr)
-		}
-		return nil
-	})
+	if code, stdout, stderr := run(t, "deploy", dir, "--dir", data); code != 0 || !strings.HasPrefix(stdout, "package npm deployed") {
+		t.Fatalf("exit code %d, want 0 and no warnings:\n%s%s", code, stdout, stderr)
+	}
 	for _, c := range []struct{ service, input, want string }{
 		{"validate", `"a@b.de"`, `{"email":true,"url":false,"base64":false}`},
 		{"validate", `"https://example.com/a"`, `{"email":false,"url":true,"base64":false}`},
@@ -104,14 +96,8 @@ func TestPopularNPMPackages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	testkit.Succeeds(t, func() error {
-		report, err := n.API.Test(t.Context(), client.TestRequest{Package: client.Package{Name: src.Package, Files: src.Files}, TimeoutMS: 30000})
-		if messages := fmt.Sprint(report.Messages); strings.Contains(messages, slowLoad) {
-			return errors.New(messages)
-		}
-		if err != nil || report.Passed != 1 {
-			t.Errorf("the stored package's tests: %+v, %v", report, err)
-		}
-		return nil
-	})
+	report, err := n.API.Test(t.Context(), client.TestRequest{Package: client.Package{Name: src.Package, Files: src.Files}, TimeoutMS: 30000})
+	if err != nil || report.Passed != 1 {
+		t.Errorf("the stored package's tests: %+v, %v", report, err)
+	}
 }

@@ -17,6 +17,10 @@ import (
 	"signalbox.internal/node/service"
 )
 
+// defaultLoadTimeout only has to end an endless loop. It is elapsed time and includes compiling, so it must leave room
+// for a small host that is busy.
+const defaultLoadTimeout = 30 * time.Second
+
 // Config says what the engine may use.
 type Config struct {
 	Log          *slog.Logger  // nil means slog.Default()
@@ -28,7 +32,7 @@ type Config struct {
 	IdleVMs      int           // machines that a package keeps although nobody uses them; 0 means 1
 	IdleAfter    time.Duration // when the others are closed; 0 means a minute
 	RecycleAfter int           // calls after which a machine is replaced; 0 means 10,000
-	LoadTimeout  time.Duration // longest time that the top level of a package may run; 0 means 5s
+	LoadTimeout  time.Duration // longest time that the top level of a package may run; 0 means 30s
 	StuckAfter   time.Duration // from the deadline until a script that cannot be interrupted is left behind; 0 means 2s
 }
 
@@ -40,7 +44,7 @@ func (c Config) withDefaults() Config {
 	c.IdleVMs = cmp.Or(c.IdleVMs, 1)
 	c.IdleAfter = cmp.Or(c.IdleAfter, time.Minute)
 	c.RecycleAfter = cmp.Or(c.RecycleAfter, 10_000)
-	c.LoadTimeout = cmp.Or(c.LoadTimeout, 5*time.Second)
+	c.LoadTimeout = cmp.Or(c.LoadTimeout, defaultLoadTimeout)
 	c.StuckAfter = cmp.Or(c.StuckAfter, 2*time.Second)
 	return c
 }
