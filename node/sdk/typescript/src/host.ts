@@ -20,6 +20,8 @@ interface Bridge {
   __signalbox_convert?: (spec: string, args: string) => string;
   /** Returns a fast function for that conversion. It calls `general` for anything but primitive values that are valid. */
   __signalbox_bind?: <F>(spec: string, arity: number, general: F) => F;
+  /** Evaluates a formula for a batch: see integration/formula.ts. With a `field`, each result is a copy of its record with that field. */
+  __signalbox_evaluate?: (formula: unknown, records: unknown[], field: string) => unknown[] | undefined;
 }
 
 /** What the node passes to a script: a value that it has built, or else JSON (see `read`) or a fault. A number means that there was no memory for it. */
@@ -48,13 +50,14 @@ const { __signalbox_host: bridge, __signalbox_query: ask, __signalbox_calculate:
 /** See `Bridge.__signalbox_result`. */
 export const holdResult = globals.__signalbox_result;
 
-const { __signalbox_convert: convert, __signalbox_bind: bind } = globals;
+const { __signalbox_convert: convert, __signalbox_bind: bind, __signalbox_evaluate: evaluate } = globals;
 
 /** The conversions of integrations. See `Bridge`. */
-export const conversions = Object.freeze({ bind: bind!, call: (spec: string, args: string): unknown => open(convert!(spec, args)) });
+export const conversions = Object.freeze({ bind: bind!, evaluate: evaluate!, call: (spec: string, args: string): unknown => open(convert!(spec, args)) });
 
 delete globals.__signalbox_convert;
 delete globals.__signalbox_bind;
+delete globals.__signalbox_evaluate;
 delete globals.__signalbox_direct;
 delete globals.__signalbox_result;
 delete globals.__signalbox_host;

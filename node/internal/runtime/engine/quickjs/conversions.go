@@ -5,6 +5,8 @@ import (
 	"math"
 	"net/http"
 
+	"modernc.org/quickjs"
+
 	"signalbox.internal/node/internal/payload/convert"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
@@ -35,6 +37,15 @@ func (c *conversions) find(spec string) (function convert.Function, number int, 
 	number = len(c.functions)
 	c.numbers[spec], c.functions = number, append(c.functions, function)
 	return function, number, nil
+}
+
+// bindConversion returns a native function for a spec, or else general.
+func (m *machine) bindConversion(spec string, arity int, general quickjs.Value) quickjs.Value {
+	function, number, err := m.conversions.find(spec)
+	if err != nil || number < 0 {
+		return general.Dup()
+	}
+	return m.codec.Conversion(uint16(number), function, arity, general)
 }
 
 // call runs a function on JSON, and returns JSON or a fault.

@@ -66,7 +66,6 @@ type machine struct {
 	settled quickjs.Value // touched by jobs only
 
 	conversions conversions
-	natives     natives
 
 	rejections *rejections
 	codec      *directjson.Codec

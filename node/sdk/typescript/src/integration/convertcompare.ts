@@ -1,6 +1,7 @@
 /** The comparisons of conditions. */
 import { nodeFunction } from "./convertnative";
 import { isEmpty, text } from "./convertpaths";
+import { pure } from "./formula";
 
 type Relation =
   | "equal" | "not_equal" | "one_of" | "empty" | "not_empty"
@@ -15,14 +16,14 @@ const reflexive: { [is in Relation]?: boolean } = { equal: true, not_equal: fals
  */
 export function comparison(is: Relation, type = "text"): (a: unknown, b?: unknown) => boolean {
   if (is === "empty") return isEmpty;
-  if (is === "not_empty") return (a) => !isEmpty(a);
+  if (is === "not_empty") return pure((a: unknown) => !isEmpty(a));
   if (is !== "one_of") return nodeFunction("comparison", 2, { options: { is, type }, ifSame: reflexive[is] });
   const equal = comparison("equal", type);
-  return (a, values) => (values as unknown[]).some((b) => equal(a, b));
+  return pure((a: unknown, values: unknown) => (values as unknown[]).some((b) => equal(a, b)));
 }
 
 /**
  * Returns text in a form that is equal for all spellings that differ only in case, or in how accents are encoded.
  * Both conversions are needed for ẞ, ß and SS.
  */
-export const foldCase = (value: unknown): string | undefined => text(value)?.toLowerCase().toUpperCase().normalize("NFC");
+export const foldCase = pure((value: unknown): string | undefined => text(value)?.toLowerCase().toUpperCase().normalize("NFC"));

@@ -2,6 +2,7 @@
 import { json } from "@signalbox/sdk";
 import { nodeFunction } from "./convertnative";
 import { isLongNumber, text } from "./convertpaths";
+import { pure } from "./formula";
 import type { Data } from "./types";
 
 /** Converts a source's value to what the target stores. Create it once per field. */
@@ -95,8 +96,8 @@ export const toTime = (label: string, options: DateOptions = {}): Converter => n
 export const toDateTime = (label: string, options: DateOptions = {}): Converter => nodeFunction("toDateTime", 1, { label, options });
 
 /** Writes a JSON number, or with `isPlain` also text in plain notation, with a decimal comma. Other values are unchanged. */
-export const withComma = (value: unknown, isPlain = false): unknown =>
-  (isPlain || typeof value === "number" || isLongNumber(value) ? text(value)?.replace(".", ",") : value);
+export const withComma = pure((value: unknown, isPlain = false): unknown =>
+  (isPlain || typeof value === "number" || isLongNumber(value) ? text(value)?.replace(".", ",") : value));
 
 export interface JsonOptions extends TextOptions {
   /** Returns the JSON text instead of the value. */
@@ -115,10 +116,10 @@ function embedded(word: string): unknown {
 /** Accepts any value. Text that is a JSON object or array is parsed, and other text is a JSON string. */
 export function toJson(label: string, { default: fallback, ...options }: JsonOptions = {}): Converter {
   const asText = toText(label, options);
-  return (value) => {
+  return pure((value: unknown) => {
     const given = (typeof value === "string" ? value.trim() || undefined : value) ?? fallback;
     if (given === undefined) return asText(given);
     const result = typeof given === "string" ? embedded(given) : given;
     return options.as ? asText(JSON.stringify(result)) : result;
-  };
+  });
 }

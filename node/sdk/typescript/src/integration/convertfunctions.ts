@@ -5,6 +5,7 @@ import { shown } from "./confidential";
 import { nodeFunction, variadic } from "./convertnative";
 import { excerpt, isEmpty, text } from "./convertpaths";
 import { Invalid } from "./errors";
+import { pure } from "./formula";
 import type { Data } from "./types";
 
 type Plain = string | undefined;
@@ -76,6 +77,8 @@ export const fn = {
   max: aggregate("max", undefined),
   count: (values: unknown[]): string => String(values.filter((value) => !isEmpty(value)).length),
 };
+
+for (const f of Object.values(fn)) pure(f);
 
 /** Like fn.join, for the texts of all elements of a list. There can be more of them than a call has arguments. */
 export const joinList = (separator: unknown, elements: unknown[][]): Plain => elements.flat().map(text).filter(isFilled).join(untrimmed(separator)) || undefined;

@@ -1,6 +1,7 @@
 /** Reads values from records, and checks their shape. An empty value is undefined. */
 import { shown } from "./confidential";
 import { Invalid, NotSingle, ShapeChanged } from "./errors";
+import { pure } from "./formula";
 import { hl7Field, hl7Segments } from "./hl7segments";
 import type { Data } from "./types";
 
@@ -147,7 +148,7 @@ const hasSegment = (record: Data, path: FieldPath): boolean => list(record?.segm
  * `attributes` are those of an XML sample.
  */
 export function expectFields(paths: readonly FieldPath[], format?: "hl7" | "xml", attributes?: readonly string[]): (record: Data) => void {
-  return (record) => {
+  return pure((record: Data) => {
     let missing: string[] | undefined;
     for (let i = 0; i < paths.length; i++) {
       const path = paths[i]!;
@@ -156,7 +157,7 @@ export function expectFields(paths: readonly FieldPath[], format?: "hl7" | "xml"
     if (!missing) return;
     const names = missing.join(", ").replaceAll("\\.", ".");
     throw new ShapeChanged(missing, `the record lacks the ${missing.length > 1 ? "fields" : "field"} ${names}; correct the input, or edit the integration`);
-  };
+  });
 }
 
 /** Returns a check that rejects a record in which all the fields are empty, such as a document of another kind. */
@@ -166,12 +167,12 @@ export function expectAnyValue(paths: readonly FieldPath[], format?: "hl7"): (re
     const isFilled = (path: FieldPath): boolean => !isEmpty(isHl7Field(path, format) ? hl7Values(record, anyOccurrence(path)) : valuesAt(record, path));
     if (paths.length > 0 && !paths.some(isFilled)) throw new Invalid(`the record has no value in any of the fields ${paths.slice(0, 20).map(labelOf).join(", ")}`);
   };
-  if (first === undefined) return check;
-  return (record) => {
+  if (first === undefined) return pure(check);
+  return pure((record: Data) => {
     const value = record?.[first];
     // Text that starts with a printable ASCII character is not blank.
     if (typeof value === "string" ? value < "!" || value > "~" : typeof value !== "number") check(record);
-  };
+  });
 }
 
 /** Omits an optional element that has no values. One that has any must have those at the required paths. */
@@ -181,3 +182,5 @@ export function optional<T>(element: T, label: string, ...requiredPaths: string[
   if (missing) throw new Invalid(`${label}.${missing.join(".")}: a value is required, because ${label} has other values`);
   return element;
 }
+
+for (const f of [at, isEmpty, optional, text]) pure(f);

@@ -1,8 +1,9 @@
 // The group step. One invalid member rejects its whole group, because an incomplete group would look complete.
 import { blobs, type BlobWriter } from "@signalbox/sdk";
 import { Invalid } from "./errors";
+import { evaluate } from "./formula";
 import { type Column, Totals } from "./grouptotals";
-import { type Item, type Problem, problemOf } from "./item";
+import { currentRecords, type Item, type Problem, problemOf } from "./item";
 import { writeRows } from "./largegroup";
 import type { GroupBatch, GroupPart, Records } from "./node";
 import type { Data, GroupStep, Meta } from "./types";
@@ -83,6 +84,7 @@ export class Grouping {
     const { step } = this;
     const file = this.files.push(items[0]!.file) - 1;
     const meta: { line?: number } = this.metaOf(items[0]!);
+    const keys = evaluate(step.groupBy, currentRecords(items)) ?? [];
     const entries: unknown[] = [];
     for (let i = 0, count = 0, n = items.length; i < n; i++) {
       const item = items[i]!;
@@ -90,7 +92,7 @@ export class Grouping {
       if (problem !== null && problem.stage === "source") throw unknownGroup(line, problem);
       meta.line = line;
       try {
-        const key = step.groupBy(record, meta as Meta);
+        const key: unknown[] = keys[i] ?? step.groupBy(record, meta as Meta);
         entries[count++] = key[0] ? key : checkKey(key);
       } catch (error) {
         item.problem ??= problemOf(error, this.stage, line); // the failed run cites it
@@ -109,7 +111,7 @@ export class Grouping {
     for (let batch = this.records.collected(); batch !== null; batch = this.records.collected()) {
       const { parts } = batch;
       const records = recordsOf(batch);
-      const totals = new Totals(this.step.totals ?? {}, group?.record);
+      const totals = new Totals(this.step.totals ?? {}, records, group?.record);
       const complete: Item[] = [];
       for (let i = 0, start = 0; i < parts.length; start = parts[i++]!.end) {
         const part = parts[i]!;
@@ -164,8 +166,8 @@ export class Grouping {
         }
         meta.line = lines[i]!;
         for (let j = 0; j < count; j++) {
-          const { read, values } = columns[j]!;
-          const value = read(records[i], meta as Meta);
+          const { read, evaluated, values } = columns[j]!;
+          const value = evaluated[i] ?? read(records[i], meta as Meta);
           if (value !== undefined) values[values.length] = value;
         }
       }

@@ -1,4 +1,5 @@
 // The totals of the groups in one batch. The node computes each total for all of them in one operation.
+import { evaluate } from "./formula";
 import type { Records } from "./node";
 import type { Data, Total } from "./types";
 
@@ -7,6 +8,8 @@ export interface Column {
   name: string;
   op: Total["op"];
   read: NonNullable<Total["value"]>;
+  /** What the node has already read, by the index of the member. */
+  evaluated: (string | undefined)[];
   values: string[];
   ends: number[];
 }
@@ -19,10 +22,11 @@ export class Totals {
   private readonly groups: Data[] = [];
 
   /** `continued` is the record of the first group, if that has started in an earlier batch. */
-  constructor(totals: { [field: string]: Total }, continued: Data) {
+  constructor(totals: { [field: string]: Total }, members: Data[], continued: Data) {
     this.columns = Object.entries(totals).map(([name, { op, value }]) => {
       const earlier = op === "count" ? undefined : continued?.[name];
-      return { name, op, read: value ?? everyRecord, values: earlier === undefined ? [] : [earlier], ends: [] };
+      const read = value ?? everyRecord;
+      return { name, op, read, evaluated: evaluate(read, members) ?? [], values: earlier === undefined ? [] : [earlier], ends: [] };
     });
   }
 

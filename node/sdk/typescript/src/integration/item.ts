@@ -59,6 +59,13 @@ export interface Item {
   position?: number;
 }
 
+/** Returns the records after the steps so far. It avoids a call for each. */
+export function currentRecords(items: Item[]): Data[] {
+  const records: Data[] = [];
+  for (let i = 0, n = items.length; i < n; i++) records[i] = items[i]!.record;
+  return records;
+}
+
 /** Describes an Invalid, and throws any other error. */
 export function problemOf(error: unknown, stage: string, line: number): Problem {
   if (!(error instanceof Invalid)) throw error;

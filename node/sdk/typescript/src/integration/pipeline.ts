@@ -2,8 +2,9 @@
 import { Comparison } from "./changed";
 import { shownSyntax } from "./confidential";
 import { Invalid } from "./errors";
+import { evaluate } from "./formula";
 import { Grouping, withFailuresLast } from "./group";
-import { type Item, problemOf } from "./item";
+import { currentRecords, type Item, problemOf } from "./item";
 import { earlyTarget, LateMapping } from "./latemapping";
 import { fileMeta } from "./meta";
 import { Shapes } from "./shapes";
@@ -157,16 +158,19 @@ export class Pipeline {
    */
   private step(items: Item[], index: number, evenInvalid = false): Item[] {
     const transform = this.transforms[index]!;
+    const evaluated = transform.evaluate?.(currentRecords(items)) ?? [];
     const passed: Item[] = [];
     const { observe } = this;
     let { meta, file } = this;
     for (let next = 0, count = 0, n = items.length; next < n; next++) {
       const item = items[next]!;
       if (item.problem !== undefined && !evenInvalid) continue;
+      let record = evaluated[next];
+      if (record === null) continue;
       if (item.file !== file) [meta, file] = [this.metaOf(item) as typeof meta, item.file];
       meta.line = item.line;
       try {
-        const record = transform(item.record, meta);
+        record ??= transform(item.record, meta);
         if (record === undefined) continue;
         item.record = record;
         if (observe !== undefined && item.problem === undefined) observe(index, record);
@@ -191,11 +195,24 @@ export class Pipeline {
     return items;
   }
 
+  /** Maps a batch in the node for the leading targets that have a formula. Other code could change the records. */
+  private evaluateTargets(items: Item[]): Data[][] {
+    const records = currentRecords(items);
+    const evaluated: Data[][] = [];
+    for (const { map } of this.targets) {
+      const results = evaluate(map, records);
+      if (results === undefined) break;
+      evaluated.push(results);
+    }
+    return evaluated;
+  }
+
   /** Sets the results of the valid items. It is one function, because each call per record is measurable in QuickJS. */
   private map(items: Item[]): void {
     const { targets } = this;
     const { ctx, preview } = this.run;
     const count = targets.length;
+    const evaluated = this.evaluateTargets(items);
     let { meta, file } = this;
     for (let next = 0, n = items.length; next < n; next++) {
       const item = items[next]!;
@@ -209,7 +226,7 @@ export class Pipeline {
         for (; i < count; i++) {
           const target = targets[i]!;
           if (routed && target.otherwise) continue;
-          const results = target.map(item.record, meta, ctx);
+          const results: Data[] = evaluated[i]?.[next] ?? target.map(item.record, meta, ctx);
           if (results.length === 0) continue;
           if (target.writer.check) for (let j = 0; j < results.length; j++) target.writer.check(results[j]);
           if (preview) target.writer.checkPreview?.(results, this.run);

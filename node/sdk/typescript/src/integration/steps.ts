@@ -1,12 +1,27 @@
 import type { Ctx } from "@signalbox/sdk";
+import { evaluate } from "./formula";
 import { addSegmentField } from "./hl7segments";
-import type { Data, Meta, Step } from "./types";
+import type { Data, Meta, Step, Transform } from "./types";
+
+/** Implements `evaluate` of a Transform for a filter. */
+function filtered(test: unknown, records: Data[]): Data[] | undefined {
+  const results = evaluate(test, records);
+  if (results === undefined) return undefined;
+  for (let i = 0, n = results.length; i < n; i++) {
+    if (results[i] !== undefined) results[i] = results[i] ? records[i] : null;
+  }
+  return results;
+}
 
 /** Skips the records for which `test` is false. */
 export const filter = (test: (record: Data, meta: Meta, ctx: Ctx) => boolean): Step => ({
   replay: "computes",
   skips: true,
-  start: ({ ctx }) => (record, meta) => (test(record, meta, ctx) ? record : undefined),
+  start({ ctx }) {
+    const transform: Transform = (record, meta) => (test(record, meta, ctx) ? record : undefined);
+    transform.evaluate = (records) => filtered(test, records);
+    return transform;
+  },
 });
 
 /** An element that is a single value retains it like an XML element with attributes. */
@@ -28,7 +43,9 @@ export function addField(record: Data, each: readonly (string | 0)[] | undefined
 export const compute = (name: string, value: (record: Data, meta: Meta, ctx: Ctx, item: Data) => unknown, each?: readonly (string | 0)[]): Step => ({
   replay: "computes",
   start({ ctx }) {
-    if (each === undefined) return (record, meta) => withField(record, name, value(record, meta, ctx, record));
-    return (record, meta) => addField(record, each, name, (item) => value(record, meta, ctx, item));
+    if (each !== undefined) return (record, meta) => addField(record, each, name, (item) => value(record, meta, ctx, item));
+    const transform: Transform = (record, meta) => withField(record, name, value(record, meta, ctx, record));
+    if (name !== "") transform.evaluate = (records) => evaluate(value, records, name);
+    return transform;
   },
 });

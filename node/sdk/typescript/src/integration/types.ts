@@ -90,6 +90,8 @@ export interface Source {
 export type Transform = ((record: Data, meta: Meta) => Data) & {
   /** Receives each record of a batch first. The transform is then called with the same records, in the same order. */
   announce?: (record: Data, meta: Meta) => void;
+  /** Transforms a batch in the node, if it can. A result is null for a skipped record, and undefined for one that needs a call. */
+  evaluate?: (records: Data[]) => Data[] | undefined;
 };
 
 /** A step. `start` is called once per run, and holds its state, such as a cache. */

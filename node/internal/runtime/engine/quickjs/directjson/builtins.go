@@ -189,10 +189,7 @@ func (h heap) mapInto(result, source, f value, length int) bool {
 // element returns a reference to an element of an array, or an exception.
 func (h heap) element(array value, i int) (v value, found bool) {
 	if all := denseElements(array); i < len(all) {
-		if all[i].Ftag < 0 { // these tags have a reference count
-			*references(address(all[i]))++
-		}
-		return all[i], true
+		return retained(all[i]), true
 	}
 	switch has := lib.XJS_HasProperty(h.tls, h.ctx, array, integerAtom|lib.TJSAtom(i)); {
 	case has < 0:

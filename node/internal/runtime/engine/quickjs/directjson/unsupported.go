@@ -2,7 +2,11 @@
 
 package directjson
 
-import "modernc.org/quickjs"
+import (
+	"modernc.org/quickjs"
+
+	"signalbox.internal/node/internal/payload/convert"
+)
 
 // Codec declines every conversion on this architecture.
 type Codec struct{}
@@ -21,6 +25,14 @@ func (*Codec) Stringify(quickjs.Value) (text []byte, ok bool) { return nil, fals
 
 // ParseExact declines.
 func (*Codec) ParseExact([]byte) (quickjs.Value, bool) { return quickjs.UndefinedValue, false }
+
+// Conversion returns general, which gives the same results more slowly.
+func (*Codec) Conversion(_ uint16, _ convert.Function, _ int, general quickjs.Value) quickjs.Value {
+	return general.Dup()
+}
+
+// Evaluate declines.
+func (*Codec) Evaluate(_, _ quickjs.Value, _ string) quickjs.Value { return quickjs.UndefinedValue }
 
 // Accelerate does nothing.
 func (*Codec) Accelerate() {}
