@@ -16,6 +16,7 @@ func toDecimal(o *options) Function { return numberConverter(o, false) }
 func toInteger(o *options) Function { return numberConverter(o, true) }
 
 func numberConverter(o *options, isInteger bool) Function {
+	o.inRangeLength = lengthWithin(string(o.Min), string(o.Max))
 	return converter(o, func(word string, origin Kind) (Value, error) {
 		value, err := o.readNumber(word, origin)
 		if err == nil && isInteger {
@@ -64,17 +65,28 @@ func (o *options) fit(number string) (value string, err error) {
 	if o.Zeros == "trim" {
 		value = trimZeros(value)
 	}
+	mayExceed := len(value) > o.inRangeLength
 	switch {
 	case o.Zeros == "reject" && value != trimZeros(value):
 		return "", changedText
-	case o.Min != "" && compareNumbers(value, string(o.Min)) < 0:
+	case mayExceed && o.Min != "" && compareNumbers(value, string(o.Min)) < 0:
 		return "", unconvertiblef("is less than the target's minimum of %s", o.Min)
-	case o.Max != "" && compareNumbers(value, string(o.Max)) > 0:
+	case mayExceed && o.Max != "" && compareNumbers(value, string(o.Max)) > 0:
 		return "", unconvertiblef("is greater than the target's maximum of %s", o.Max)
 	case o.Digits != nil && !o.fitsFloat(value):
 		return "", unconvertible("has more digits than the target's floating-point type stores; round it, or use another type")
 	}
 	return value, nil
+}
+
+// lengthWithin returns a length up to which the text of every number is within a range.
+func lengthWithin(lowest, highest string) int {
+	low, isPlainLow := splitPlain(lowest)
+	high, isPlainHigh := splitPlain(highest)
+	if !isPlainLow || !isPlainHigh || low.sign >= 0 || high.sign <= 0 {
+		return 0
+	}
+	return min(len(low.whole), len(high.whole)) - 1
 }
 
 // fitScale removes the decimal places beyond scale, which must be zeros. With pad, it adds the missing ones.

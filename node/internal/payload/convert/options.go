@@ -25,6 +25,8 @@ type options struct {
 	Zeros   string `json:"zeros"`
 	Digits  *int   `json:"digits"`
 	Int64   bool   `json:"int64"`
+	// inRangeLength spares most numbers the comparison with Min and Max.
+	inRangeLength int
 
 	Read      *string `json:"read"`
 	Zone      *string `json:"zone"`

@@ -57,6 +57,7 @@ func findMismatch(ctx context.Context, source records.Source, options records.Op
 		return nil, err
 	}
 	defer file.Close()
+	file.UseTextRows()
 	for {
 		d, err := file.Next()
 		if err != nil {

@@ -86,6 +86,7 @@ func (r *reader) run(ctx context.Context, source records.Source, options records
 		return
 	}
 	defer file.Close()
+	file.UseTextRows()
 	for r.err == nil {
 		d, err := file.Next()
 		if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
@@ -197,7 +198,13 @@ func unparsed(d records.Document, record records.Record) *ordered.Object {
 
 // appendRecord appends compact JSON, so that reformatting a file does not change the IDs.
 func appendRecord(to []byte, format string, value any) ([]byte, error) {
+	limit := len(to) + 2*maxRecord
 	switch v := value.(type) {
+	case *records.TextRow:
+		if out := v.AppendJSON(to); len(out) <= limit {
+			return out, nil
+		}
+		value = v.Object() // for the error of the limit
 	case json.RawMessage:
 		out := bytes.NewBuffer(to)
 		err := json.Compact(out, v)
@@ -212,7 +219,7 @@ func appendRecord(to []byte, format string, value any) ([]byte, error) {
 			value = numbered(v)
 		}
 	}
-	return ordered.Append(to, value, len(to)+2*maxRecord)
+	return ordered.Append(to, value, limit)
 }
 
 func numbered[T any](cells []T) *ordered.Object {
