@@ -5,7 +5,7 @@ import { Invalid } from "./errors";
 import type { Item } from "./item";
 import type { Commit, Keys, Rejection } from "./ledger";
 import { shownFile } from "./meta";
-import { phasesOf } from "./order";
+import type { Plan } from "./plan";
 import { type Progress, rejectedScope } from "./progress";
 import type { ResendState } from "./resend";
 import type { Counts, Data, Integration, Meta } from "./types";
@@ -33,17 +33,25 @@ function readKey(values: string[], read: (record: Data, meta: Meta) => unknown, 
   }
 }
 
+/** What an attempt knows about its items. */
+export interface ItemDetails {
+  metaOf: (item: Item) => Meta;
+  stateOf: (item: Item) => Omit<ResendState, "meta">;
+}
+
+type OutcomeKeys = { written: Keys; skipped: Keys; unprocessed: Keys };
+
 export class Account {
   readonly counts: Counts = { read: 0, written: 0, skipped: 0, rejected: 0 };
   /** The first invalid records that are not in the list. */
   unlisted: Rejection[] = [];
 
   private readonly progress: Progress;
-  private readonly metaOf: (item: Item) => Meta;
-  private readonly receiptsOf: (item: Item) => Omit<ResendState, "meta">;
+  private details: ItemDetails | undefined;
   private readonly origin: string;
   private readonly readers: [string, NonNullable<Integration["keys"]>[string]][];
-  private keys = { written: {}, skipped: {}, unprocessed: {} };
+  /** Of the next commit. */
+  private keys: OutcomeKeys | undefined;
   /** Rejections wait here until a record is valid, because otherwise the whole message fails. */
   private readonly held: Blob[] = [];
   private readonly retained: string[] = [];
@@ -52,16 +60,22 @@ export class Account {
   private sent = 0;
   /** The indexes of the targets that deliver at the end of the run, and the records that wait for them. */
   private readonly collecting: number[];
-  private collected = { count: 0, keys: [] as Blob[] };
+  private collected: { count: number; keys: Blob[] } | undefined;
 
-  constructor(integration: Integration, progress: Progress, metaOf: (item: Item) => Meta, receiptsOf: Account["receiptsOf"], origin: string) {
-    const { keys = {}, targets } = integration;
+  /** Call `close` afterwards. */
+  constructor({ keys }: Integration, plan: Plan, progress: Progress, details: ItemDetails, origin: string) {
     this.progress = progress;
-    this.metaOf = metaOf;
-    this.receiptsOf = receiptsOf;
+    this.details = details;
     this.origin = origin;
-    this.readers = Object.entries(keys);
-    this.collecting = phasesOf(integration, targets).at(-1)!.files.map((target) => targets.indexOf(target));
+    this.readers = keys ? Object.entries(keys) : [];
+    this.collecting = plan.collecting;
+    progress.account = this;
+  }
+
+  /** Breaks the reference cycles of an attempt. The VM then frees it at once, instead of searching its heap later. */
+  close(): void {
+    this.details = undefined;
+    this.progress.account = undefined;
   }
 
   get hasKeys(): boolean {
@@ -87,7 +101,7 @@ export class Account {
   /** Returns the counts so far, including the items of `countSent`. */
   currentCounts(): Counts {
     const { counts, sent } = this;
-    return { ...counts, read: counts.read + sent, written: counts.written + sent };
+    return sent === 0 ? counts : { ...counts, read: counts.read + sent, written: counts.written + sent };
   }
 
   /**
@@ -95,12 +109,12 @@ export class Account {
    * Invalid if a rejected one could not be resent alone.
    */
   settle(all: Item[], deferred: number): void {
-    if (this.sent > 0) for (const item of all) this.uncountSent(item);
+    if (this.sent > 0) for (let i = 0; i < all.length; i++) this.uncountSent(all[i]!);
     const items = this.collecting.length === 0 ? all : this.withoutCollected(all);
     const rejected: Rejection[] = [];
-    const { hasKeys } = this;
-    const keyed = { written: [] as Item[], skipped: [] as Item[] };
-    let [written, skipped] = [0, 0];
+    const keyed = this.hasKeys ? { written: [] as Item[], skipped: [] as Item[] } : undefined;
+    let written = 0;
+    let skipped = 0;
     for (let i = 0, n = items.length; i < n; i++) {
       const item = items[i]!;
       if (item.problem !== undefined || item.listed) {
@@ -111,13 +125,15 @@ export class Account {
       }
       if (item.results) written += item.count ?? 1;
       else skipped += item.count ?? 1;
-      if (hasKeys) (item.results ? keyed.written : keyed.skipped).push(item);
+      if (keyed) (item.results ? keyed.written : keyed.skipped).push(item);
     }
-    this.addKeys(this.keys.written, keyed.written);
-    this.addKeys(this.keys.skipped, keyed.skipped);
+    if (keyed) {
+      this.addKeys(this.pendingKeys().written, keyed.written);
+      this.addKeys(this.pendingKeys().skipped, keyed.skipped);
+    }
     this.count("written", written);
     this.count("skipped", skipped);
-    this.anyValid ||= written + skipped + deferred + this.collected.count > 0 || this.progress.any;
+    this.anyValid ||= written + skipped + deferred > 0 || this.collected !== undefined || this.progress.any;
     if (rejected.length > 0) this.hold(rejected);
     if (this.anyValid) this.list();
     else if (this.counts.rejected > maxHeld) this.requireValid();
@@ -125,8 +141,9 @@ export class Account {
 
   /** Records the outcome of the records in the files and mails of the whole run. */
   settleCollected(outcome: "written" | "unprocessed"): void {
+    if (this.collected === undefined) return;
     const { count, keys } = this.collected;
-    this.collected = { count: 0, keys: [] };
+    this.collected = undefined;
     if (outcome === "written") this.count("written", count);
     for (const blob of keys) this.progress.commit({ keys: { [outcome]: json.parse<Keys>(blobs.text(blob)) } });
   }
@@ -139,27 +156,34 @@ export class Account {
         this.count("rejected", item.count ?? 1);
       }
       if (item.problem && this.unlisted.length < maxCited) this.unlisted.push(this.rejectionOf(item));
-      else this.addKeys(item.sent && !item.problem ? this.keys.written : this.keys.unprocessed, [item]);
+      else this.addKeys(this.pendingKeys()[item.sent && !item.problem ? "written" : "unprocessed"], [item]);
     }
   }
 
   /** Throws Invalid if all records so far are rejected. */
   requireValid(): void {
-    const [first] = this.unlisted;
+    const first = this.unlisted[0];
     if (first) throw new Invalid(this.counts.rejected === 1 ? describe(first) : `no record is valid (${this.counts.rejected} rejected); the first is ${describe(first)}`);
   }
 
-  commit(rest: Commit = {}): void {
-    const { keys } = this;
-    this.keys = { written: {}, skipped: {}, unprocessed: {} };
-    this.progress.commit({ counts: this.currentCounts(), retained: this.retained.splice(0), ...(this.hasKeys && { keys }), ...rest });
+  /** Adds the counts and keys to a commit, and stores it. */
+  commit(commit: Commit = {}): void {
+    commit.counts = this.currentCounts();
+    if (this.retained.length > 0) commit.retained = this.retained.splice(0);
+    if (this.hasKeys) commit.keys = this.pendingKeys();
+    this.keys = undefined;
+    this.progress.commit(commit);
   }
 
   rejectionOf(item: Item): Rejection {
-    const meta = { ...this.metaOf(item) };
-    const state: ResendState = { meta, ...this.receiptsOf(item) };
+    const meta = { ...this.details!.metaOf(item) };
+    const state: ResendState = { meta, ...this.details!.stateOf(item) };
     const { id, source: record, count = 1, delivered = [] } = item;
     return { ...item.problem!, id, record, count, delivered, state, origin: this.origin, keys: this.addKeys({}, [item]), ...(meta.file !== undefined && { file: shownFile(meta) }) };
+  }
+
+  private pendingKeys(): OutcomeKeys {
+    return (this.keys ??= { written: {}, skipped: {}, unprocessed: {} });
   }
 
   private uncountSent(item: Item): void {
@@ -170,12 +194,12 @@ export class Account {
     const waiting: Item[] = [];
     const others = items.filter((item) => {
       if (item.problem !== undefined || item.listed || !this.collecting.some((i) => item.results?.[i]?.length)) return true;
-      this.collected.count += item.count ?? 1;
+      (this.collected ??= { count: 0, keys: [] }).count += item.count ?? 1;
       waiting.push(item);
       return false;
     });
     const keys = this.addKeys({}, waiting);
-    if (Object.keys(keys).length > 0) this.collected.keys.push(blobs.from(JSON.stringify(keys)));
+    if (Object.keys(keys).length > 0) this.collected!.keys.push(blobs.from(JSON.stringify(keys)));
     return others;
   }
 
@@ -187,6 +211,7 @@ export class Account {
   }
 
   private list(): void {
+    if (this.held.length + this.unlisted.length === 0) return;
     for (const blob of this.held.splice(0)) {
       const rejected = json.parse<Rejection[]>(blobs.text(blob));
       blobs.release(blob);
@@ -201,7 +226,7 @@ export class Account {
       if (!Object.hasOwn(keys, name)) Object.defineProperty(keys, name, { value: [], enumerable: true });
       const values = keys[name]!;
       for (const item of items) {
-        const meta = this.metaOf(item);
+        const meta = this.details!.metaOf(item);
         if (item.members === undefined) readKey(values, read, item.record, meta);
         else for (const member of item.members) readKey(values, read, member, meta);
       }

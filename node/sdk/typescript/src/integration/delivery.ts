@@ -1,14 +1,14 @@
 // Delivers mapped records to the targets, and skips what earlier attempts have delivered.
 import { hash } from "@signalbox/sdk";
-import { remembers } from "./changed";
 import { EarlyMarks } from "./earlymarks";
 import { Incomplete, Invalid } from "./errors";
 import { type Item, type Problem, problemOf } from "./item";
 import { LateDelivery } from "./latedelivery";
 import { isFinalKey } from "./latemapping";
-import { isListed, mayMark, type Phase, phasesOf, targetsOf } from "./order";
+import { type Phase, targetsOf } from "./order";
 import { dueFor, identifyResults, type Outlet, placeOf, reopenDisplaced, resultIDsOf } from "./outlet";
 import type { WriteLog } from "./outdated";
+import type { Plan } from "./plan";
 import { type Progress, resultScope } from "./progress";
 import type { Reopened } from "./reopened";
 import { receiptsOf, reconcile, type Resend, type ResendState } from "./resend";
@@ -38,6 +38,8 @@ interface Deferred {
   outlets: { index: number; resultIDs: string[] | undefined; offsets: number[]; received: string[] }[];
 }
 
+const none: ReadonlyMap<Outlet, never> = new Map<Outlet, never>();
+
 export class Delivery {
   /** Whether repeating a delivery of this attempt would duplicate data. */
   once = false;
@@ -50,9 +52,9 @@ export class Delivery {
   private readonly phases: Phase<Outlet>[];
   /** In the order of delivery. */
   private readonly ordered: Outlet[];
-  private readonly files = new Map<Outlet, RunFile>();
+  private readonly files: ReadonlyMap<Outlet, RunFile>;
   /** By the first target of each. */
-  private readonly tableStages = new Map<Outlet, TableStage>();
+  private readonly tableStages: ReadonlyMap<Outlet, TableStage>;
   /** The targets whose marks tell what they have of each record. */
   private readonly tracked: Outlet[];
   /** The tables that can mark the query's rows. */
@@ -60,41 +62,35 @@ export class Delivery {
   private readonly earlyMarks: EarlyMarks | undefined;
   /** Set if a target has `response`. */
   private readonly late: LateDelivery | undefined;
-  /** The batches that wait for each phase. */
-  private readonly deferred: Spool<Deferred>[];
+  /** The batches that wait for each phase after the first. */
+  private readonly deferred: Spool<Deferred>[] = [];
   private phase = 0;
   /** The stages of the phase that the current batch has passed. */
   private passed = 0;
   private stopped = false;
 
-  constructor(run: RunInfo, integration: Integration, progress: Progress, options: DeliveryOptions) {
+  constructor(run: RunInfo, integration: Integration, plan: Plan, progress: Progress, options: DeliveryOptions) {
     const { resend } = options;
+    const { outlets, phases, ordered, tableStages } = plan;
     this.run = run;
     this.progress = progress;
     this.options = options;
+    this.outlets = outlets;
+    this.phases = phases;
+    this.ordered = ordered;
     const identities = progress.identify(integration.targets, resend?.state.targets);
-    this.outlets = integration.targets.map((target, index): Outlet => {
-      const keyOf = target.writer.kind === "table" ? target.writer.keyOf : undefined;
-      return { ...target, index, keyOf, identity: identities[index]!, offsets: [], received: new Set(), unclaimed: 0 };
-    });
-    this.phases = phasesOf(integration, this.outlets);
-    this.deferred = this.phases.map(() => new Spool());
-    for (const { stages } of this.phases) {
-      for (const stage of stages) if (stage[0]!.writer.kind === "table") this.tableStages.set(stage[0]!, new TableStage(run, progress, stage));
+    for (let i = 0; i < outlets.length; i++) outlets[i]!.identity = identities[i]!;
+    for (let i = 1; i < phases.length; i++) this.deferred.push(new Spool());
+    this.tableStages = tableStages.length === 0 ? none : new Map(tableStages.map((stage) => [stage[0]!, new TableStage(run, progress, stage)]));
+    this.marking = resend ? [] : plan.marking;
+    this.files = plan.files.length === 0 ? none : this.startFiles(plan);
+    this.tracked = plan.files.length === 0 ? ordered : ordered.filter((outlet) => !(this.files.get(outlet) instanceof SingleFile));
+    if (plan.hasResponses) {
+      const hasResultIDs = (outlet: Outlet): boolean => this.tracked.includes(outlet) && this.needsResultIDs(outlet);
+      this.late = new LateDelivery(run, outlets, progress, { ...options, hasResultIDs });
     }
-    const ordered = (this.ordered = this.phases.flatMap(targetsOf));
-    this.marking = resend ? [] : this.outlets.filter((outlet) => mayMark(integration, outlet));
-    const context: FileContext = { run, progress, keyOf: (id) => this.keyOf(id), marksRows: this.marking.length > 0 };
-    for (const outlet of this.phases.flatMap(({ files }) => files)) {
-      const isLast = outlet === ordered.at(-1);
-      const isAwaited = run.transaction !== undefined || remembers(integration) || (isListed(integration) && !isLast);
-      this.files.set(outlet, isAwaited ? new TrackedFile(context, outlet, resend?.input) : new SingleFile(context, outlet, isLast));
-    }
-    this.tracked = ordered.filter((outlet) => !(this.files.get(outlet) instanceof SingleFile));
-    const hasResultIDs = (outlet: Outlet): boolean => this.tracked.includes(outlet) && this.needsResultIDs(outlet);
-    this.late = this.outlets.some(({ response }) => response) ? new LateDelivery(run, this.outlets, progress, { ...options, hasResultIDs }) : undefined;
     if (this.marking.length === 0) return;
-    this.earlyMarks = new EarlyMarks(context, integration, this.outlets);
+    this.earlyMarks = new EarlyMarks(this.fileContext(), integration, outlets);
     for (const table of this.marking) table.prepared = true; // before the query
     // A run that began with other IDs retains them.
     if (!run.transaction) this.identifyPerRow(this.tracked.filter(({ identity }) => !progress.knows(identity)));
@@ -104,11 +100,12 @@ export class Delivery {
   restore(items: Item[]): void {
     const { records } = this.run;
     const { resend } = this.options;
-    this.progress.restore(items, this.outlets.map(({ identity }) => identity));
+    this.progress.restore(items, this.outlets);
     this.earlyMarks?.observe(items);
     if (this.hasRolledBackRejections()) for (const item of items) if (!item.problem) delete item.listed;
     this.late?.reset();
-    for (const outlet of this.tracked) {
+    for (let i = 0; i < this.tracked.length; i++) {
+      const outlet = this.tracked[i]!;
       if (outlet.late || !this.needsResultIDs(outlet)) continue;
       const perRow = outlet.identity.state?.perRow === true;
       restoreUnmarkedPart(outlet, this.outlets, items);
@@ -155,13 +152,13 @@ export class Delivery {
     if (this.marking.length > 0 && this.phase === this.phases.length - 1) {
       for (const item of items) if (item.incomplete && !item.problem) this.setProblem(item, item.incomplete.problem);
     }
-    for (const outlet of files) this.files.get(outlet)!.add(items);
+    for (let i = 0; i < files.length; i++) this.files.get(files[i]!)!.add(items);
     return items.length;
   }
 
   /** Retains the items that have passed the current phase for the next one, and returns those that are finished. */
   defer(items: Item[]): Item[] {
-    const spool = this.deferred[this.phase + 1];
+    const spool = this.deferred[this.phase];
     if (!spool) return items;
     const waits = (item: Item): boolean => item.results !== undefined && !item.problem && !item.listed;
     const later = this.phases.slice(this.phase + 1).flatMap(targetsOf);
@@ -174,7 +171,7 @@ export class Delivery {
   * finish(evenEmpty: boolean): Iterable<Item[]> {
     for (const [phase, { files }] of this.phases.entries()) {
       this.phase = phase;
-      for (const { items, outlets } of this.deferred[phase]!.drain()) {
+      for (const { items, outlets } of this.deferred[phase - 1]?.drain() ?? []) {
         for (const { index, resultIDs, offsets, received } of outlets) Object.assign(this.outlets[index]!, { resultIDs, offsets, received: new Set(received) });
         yield items;
       }
@@ -200,6 +197,19 @@ export class Delivery {
   /** Throws Unrecoverable if an earlier release has marked rows of this run without delivering them. */
   requireComplete(): void {
     this.earlyMarks?.requireNone();
+  }
+
+  private fileContext(): FileContext {
+    return { run: this.run, progress: this.progress, keyOf: (id) => this.keyOf(id), marksRows: this.marking.length > 0 };
+  }
+
+  private startFiles({ files, remembers, isListed }: Plan): Map<Outlet, RunFile> {
+    const context = this.fileContext();
+    return new Map(files.map((outlet): [Outlet, RunFile] => {
+      const isLast = outlet === this.ordered.at(-1);
+      const isAwaited = this.run.transaction !== undefined || remembers || (isListed && !isLast);
+      return [outlet, isAwaited ? new TrackedFile(context, outlet, this.options.resend?.input) : new SingleFile(context, outlet, isLast)];
+    }));
   }
 
   /** Writing a key again is harmless. A job's input is never corrected, so an equal row of another record is new. */
@@ -264,22 +274,30 @@ export class Delivery {
   }
 
   private sendRecords(items: Item[], outlet: Outlet): void {
-    const { ordered } = this;
-    const later = ordered.slice(ordered.indexOf(outlet) + 1).filter((other) => !this.marking.includes(other));
     if (outlet.response) this.late!.load(outlet, items);
-    for (const item of items) {
-      if (this.stopped) return;
+    for (let i = 0; i < items.length && !this.stopped; i++) {
+      const item = items[i]!;
       this.sendRecord(item, outlet);
       if (item.problem || item.incomplete || item.listed) continue;
-      const goesTo = ({ index }: Outlet): boolean => (item.results?.[index]?.length ?? 0) > 0;
-      if (goesTo(outlet) && !later.some(goesTo)) this.options.onSent(item);
+      if (this.endsAt(item, outlet)) this.options.onSent(item);
     }
+  }
+
+  /** Reports whether an item has results for an outlet, and for no later one except the tables that mark its row. */
+  private endsAt({ results }: Item, outlet: Outlet): boolean {
+    if (!results?.[outlet.index]?.length) return false;
+    const { ordered } = this;
+    for (let i = ordered.length - 1; ordered[i] !== outlet; i--) {
+      if (results[ordered[i]!.index]?.length && !this.marking.includes(ordered[i]!)) return false;
+    }
+    return true;
   }
 
   private sendRecord(item: Item, outlet: Outlet): void {
     const { resend } = this.options;
     const { ids, results, resultIDs } = dueFor(outlet, [item]);
-    for (const [i, id] of resultIDs.entries()) {
+    for (let i = 0; i < resultIDs.length; i++) {
+      const id = resultIDs[i]!;
       const send = (outlet.send ??= (outlet.writer as RequestWriter).start(this.run));
       const key = this.options.reopened?.requestKey(item, outlet, id) ?? this.requestKey(item, outlet, id);
       this.progress.flush();

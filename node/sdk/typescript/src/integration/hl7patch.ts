@@ -35,6 +35,8 @@ export const encodable = Symbol("encodable");
 /** Ends a layout whose segments were changed without being reordered. */
 const inPlace = ".";
 
+const unusualCharacter = /[^ -~]/;
+
 const places = new Map<string, Place>();
 
 /** The generator has validated the path. */
@@ -169,7 +171,7 @@ export function hl7Patch({ example, drop = [], clear = [] }: Hl7PatchOptions = {
     let segments = segmentsOf(start);
     if (example) segments[0] = { MSH: { ...segments[0].MSH, 7: timeOf(meta), 10: "" } };
     if (drop.length > 0) segments = segments.filter((segment) => !drop.some((name) => name in segment));
-    for (const path of clear) clearField(segments, placeOf(path));
+    for (let i = 0; i < clear.length; i++) clearField(segments, placeOf(clear[i]!));
     for (const key in values) {
       const value: Data = values[key];
       if (value === undefined) continue;
@@ -179,7 +181,7 @@ export function hl7Patch({ example, drop = [], clear = [] }: Hl7PatchOptions = {
     }
     const { layout } = start;
     const result = typeof layout === "string" && layout !== "" ? { segments, layout: layout.endsWith(inPlace) ? layout : layout + inPlace } : { segments };
-    const isEncodable = !example && segments[0].MSH[18] === start.segments[0].MSH[18] && !/[^ -~]/.test(JSON.stringify(values));
+    const isEncodable = !example && segments[0].MSH[18] === start.segments[0].MSH[18] && !unusualCharacter.test(JSON.stringify(values));
     return Object.defineProperties(result, { [origin]: { value: start }, [encodable]: { value: isEncodable } });
   };
 }

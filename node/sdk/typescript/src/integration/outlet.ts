@@ -11,7 +11,7 @@ export interface Outlet extends Target {
   /** Set if a result overwrites an earlier one with the same key. */
   keyOf: ((result: Data) => unknown) | undefined;
   prepared?: boolean;
-  send?: ReturnType<RequestWriter["start"]>;
+  send?: ReturnType<RequestWriter["start"]> | undefined;
   /** The IDs of the batch's results, if they are marked, and the first one of each item, by its position. */
   resultIDs?: string[] | undefined;
   offsets: number[];
@@ -19,6 +19,22 @@ export interface Outlet extends Target {
   received: Set<string>;
   /** The number of results that were skipped although their record has no mark. */
   unclaimed: number;
+}
+
+/** Each attempt sets its `identity`. */
+export function outletOf(target: Target, index: number): Outlet {
+  const keyOf = target.writer.kind === "table" ? target.writer.keyOf : undefined;
+  return { ...target, index, keyOf, identity: undefined!, offsets: [], received: new Set(), unclaimed: 0 };
+}
+
+/** Removes all that an attempt has added, so that the next one can use the outlet. */
+export function resetOutlet(outlet: Outlet): void {
+  outlet.prepared = false;
+  outlet.send = undefined;
+  outlet.resultIDs = undefined;
+  outlet.offsets.length = 0;
+  outlet.received.clear();
+  outlet.unclaimed = 0;
 }
 
 /** The IDs of records, their results, and the IDs of those. */
@@ -30,9 +46,13 @@ export interface Due {
 
 /** Returns what a target has yet to receive of the valid items. */
 export function dueFor({ index, name, keyOf, resultIDs: all, offsets, received }: Outlet, items: Item[]): Due {
-  const { ids, results, resultIDs }: Due = { ids: [], results: [], resultIDs: [] };
+  const ids: string[] = [];
+  const results: Data[] = [];
+  const resultIDs: string[] = [];
   const any = received.size > 0;
-  let [due, count, marks] = [0, 0, 0];
+  let due = 0;
+  let count = 0;
+  let marks = 0;
   for (let i = 0, n = items.length; i < n; i++) {
     const item = items[i]!;
     const own = item.results?.[index];
@@ -84,7 +104,9 @@ export function identifyResults(outlet: Outlet, items: Item[], records: Records,
   }
   const scope = resultScope(outlet.identity);
   const ids = (outlet.resultIDs = records.identify(scope, keyOf ? results.map(keyOf) : results));
-  outlet.received = new Set(progress.received(outlet.identity, scope, ids).map((i) => ids[i]!));
+  const found = progress.received(outlet.identity, scope, ids);
+  outlet.received.clear();
+  for (let i = 0; i < found.length; i++) outlet.received.add(ids[found[i]!]!);
 }
 
 /** A new record takes the mark of an equal result of a later, delivered record. That one is then due in its place. */

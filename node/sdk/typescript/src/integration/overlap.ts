@@ -34,7 +34,7 @@ export class Overlap {
   /** Postpones the rest of a batch's delivery until `settle`, or until an operation depends on it. Call `end` afterwards. */
   defer(finish: () => void): void {
     this.finish = finish;
-    watchHost(this.beforeOperation);
+    this.watch();
   }
 
   /** Finishes the deferred batch, if there is one, and throws its error. */
@@ -60,14 +60,18 @@ export class Overlap {
       finish();
     } catch (error) {
       this.failure = { error };
-      watchHost(this.beforeOperation); // a step can catch the error and continue
+      this.watch(); // a step can catch the error and continue
     }
   }
 
-  private readonly beforeOperation = (op: string): void => {
+  private watch(): void {
+    watchHost((op) => { this.beforeOperation(op); });
+  }
+
+  private beforeOperation(op: string): void {
     if (isIndependent(op)) return;
     this.runDeferred();
     // The batch's own error could be mistaken for that of the operation, or reject the current record.
     if (this.failure) throw new Error(`${op} was not run, because the previous batch has failed`);
-  };
+  }
 }

@@ -110,6 +110,7 @@ export class Pipeline {
 
   /** Yields the groups, once the source has ended. */
   groups(): Iterable<Item[]> {
+    if (this.grouping === undefined) return [];
     const { steps, onInvalid } = this.integration;
     const isStreamed = (steps?.[this.groupAt] as GroupStep | undefined)?.streamed === true;
     return isStreamed && onInvalid !== "fail" ? withFailuresLast(this.completedGroups()) : this.completedGroups();

@@ -19,23 +19,24 @@ export class Progress {
   /** Is added to the next commit. */
   pending: Pick<Commit, "advanced" | "resolved" | "written" | "outdated"> = {};
 
+  /** Provides the counts for `flush`. */
+  account: { currentCounts: () => Counts } | undefined;
+
   private readonly begun: Begun;
-  private readonly countsOf: () => Counts;
   private marks: Marks[] = [];
   private newResponses: Commit["responses"];
   private targets: Identity[] = [];
   private targetsChanged = false;
 
-  constructor(begun: Begun, countsOf: () => Counts) {
+  constructor(begun: Begun) {
     this.begun = begun;
-    this.countsOf = countsOf;
   }
 
-  /** Returns the identity of each target. `inherited` are those of the run that rejected the input. */
-  identify(targets: readonly Target[], inherited: Identity[] = []): Identity[] {
-    this.targets = identifyTargets(targets, this.begun.targets ?? inherited.map((identity) => ({ ...identity, state: undefined })));
+  /** Returns the identity of each target, and then those of removed ones. `inherited` are those of the run that rejected the input. */
+  identify(targets: readonly Target[], inherited?: Identity[]): Identity[] {
+    this.targets = identifyTargets(targets, this.begun.targets ?? inherited?.map((identity) => ({ ...identity, state: undefined })) ?? []);
     this.targetsChanged = true;
-    return this.targets.slice(0, targets.length);
+    return this.targets;
   }
 
   /** Reports whether an earlier attempt had this target. */
@@ -56,11 +57,11 @@ export class Progress {
   }
 
   /** Sets `delivered` and `listed`. */
-  restore(items: Item[], targets: readonly Identity[]): void {
+  restore(items: Item[], outlets: readonly { identity: Identity }[]): void {
     if (!this.begun.resumed) return;
     const ids = items.map((item) => item.id);
     for (const i of this.marked(rejectedScope, ids)) items[i]!.listed = true;
-    for (const target of targets) for (const i of this.received(target, recordScope(target), ids)) (items[i]!.delivered ??= []).push(target.name);
+    for (const { identity: target } of outlets) for (const i of this.received(target, recordScope(target), ids)) (items[i]!.delivered ??= []).push(target.name);
   }
 
   /** Adds a delivery to the next commit. `input` is the digest of a resent record. */
@@ -99,12 +100,15 @@ export class Progress {
 
   /** Stores the new marks and the counts. Call it before each delivery, so that a crash repeats at most one. */
   flush(): void {
-    if (this.marks.length > 0) this.commit({ counts: this.countsOf() });
+    if (this.marks.length > 0) this.commit({ counts: this.account!.currentCounts() });
   }
 
   commit(rest: Commit): void {
-    const { newResponses: responses } = this;
-    ledger.commit({ ...this.pending, ...rest, ...(this.targetsChanged && { targets: this.targets }), ...(responses && { responses }), marks: [...this.marks, ...(rest.marks ?? [])] });
+    const commit: Commit = { ...this.pending, ...rest };
+    commit.marks = rest.marks ? this.marks.concat(rest.marks) : this.marks;
+    if (this.targetsChanged) commit.targets = this.targets;
+    if (this.newResponses) commit.responses = this.newResponses;
+    ledger.commit(commit);
     this.marks = [];
     this.pending = {};
     this.newResponses = undefined;

@@ -3,7 +3,7 @@ import { type Ctx, ServiceError } from "@signalbox/sdk";
 import { Incomplete, Invalid } from "./errors";
 import { checkNoBlob, rejecting, unsendable } from "./refusal";
 import { run } from "./run";
-import type { Counts, Data, RequestWriter, Target, Writer } from "./types";
+import type { Counts, Data, Integration, RequestWriter, Target, Writer } from "./types";
 
 /** What both ends of a queue know. Its messages are `{ [kind]: result }`. */
 export interface QueueOptions {
@@ -45,12 +45,15 @@ function resultOf(message: Data, kind: string): Data {
   return message[kind];
 }
 
-/**
- * Delivers one message of a queue. It is a run of its own, so a redelivery after a crash is skipped. Every final
- * failure pauses the queue's channel, except a rejection with `continue` in its details.
- */
-export function deliverQueued(ctx: Ctx, input: unknown, { name, kind, writer, onReject }: Queue): Counts {
-  let rejection: Invalid | undefined;
+/** The integration that delivers a queue, and its receiver's rejection of the current message. */
+interface Sender {
+  integration: Integration;
+  rejection: Invalid | undefined;
+}
+
+const senders = new WeakMap<Queue, Sender>();
+
+function newSender({ name, kind, writer }: Queue): Sender {
   const start: RequestWriter["start"] = (info) => {
     const send = (writer as RequestWriter).start(info);
     return (result, key) => {
@@ -58,16 +61,30 @@ export function deliverQueued(ctx: Ctx, input: unknown, { name, kind, writer, on
         send(result, key);
       } catch (error) {
         // The receiver may have an incomplete delivery, so no later message may follow it.
-        if (error instanceof Invalid && !(error instanceof Incomplete)) rejection = error;
+        if (error instanceof Invalid && !(error instanceof Incomplete)) sender.rejection = error;
         throw error;
       }
     };
   };
   const target: Target = { name, map: (message) => [resultOf(message, kind)], writer: { ...writer, kind: "request", start } };
+  const sender: Sender = { integration: { name, source: (_, input) => [{ records: [input] }], targets: [target], onInvalid: "fail" }, rejection: undefined };
+  return sender;
+}
+
+/**
+ * Delivers one message of a queue. It is a run of its own, so a redelivery after a crash is skipped. Every final
+ * failure pauses the queue's channel, except a rejection with `continue` in its details.
+ */
+export function deliverQueued(ctx: Ctx, input: unknown, queue: Queue): Counts {
+  const sender = senders.get(queue) ?? newSender(queue);
+  senders.set(queue, sender);
   try {
-    return run(ctx, input, { name, source: () => [{ records: [input] }], targets: [target], onInvalid: "fail" });
+    return run(ctx, input, sender.integration);
   } catch (error) {
+    const { rejection } = sender;
     if (rejection === undefined || !ServiceError.is(error) || error.code !== "invalid_record") throw error;
-    throw new ServiceError("receiver_rejected", rejection.message, 422, { continue: onReject !== "stop" });
+    throw new ServiceError("receiver_rejected", rejection.message, 422, { continue: queue.onReject !== "stop" });
+  } finally {
+    sender.rejection = undefined;
   }
 }

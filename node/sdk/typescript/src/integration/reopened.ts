@@ -38,9 +38,8 @@ function needsResend(stored: OpenEntry, { response, late }: Outlet, identity: Id
 
 /** Identifies what the step `changed` can distinguish besides a record's own values. It is empty for a job. */
 export function originOf({ ctx, meta }: RunInfo, integration: Integration): string {
-  if (ctx.job !== null) return "";
   const step = integration.steps?.find((one): one is ChangedStep => "comparison" in one);
-  if (!step) return "";
+  if (!step || ctx.job !== null) return "";
   const usesMeta = step.comparison.read.length !== 1;
   return hash("sha256", JSON.stringify([meta.topic, meta.key, meta.sender, meta.params, meta.query, usesMeta && [meta.file, meta.folder, meta.subject]])).slice(0, 16);
 }

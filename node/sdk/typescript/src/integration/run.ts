@@ -1,19 +1,20 @@
 // One attempt to process a message, a job's run or a rejected record.
 import { type Ctx, ServiceError } from "@signalbox/sdk";
-import { Account, describe } from "./account";
+import { Account, describe, type ItemDetails } from "./account";
 import { Backlog, mayPostpone } from "./backlog";
-import { remembers } from "./changed";
 import { conceal, setConfidential } from "./confidential";
 import { Delivery } from "./delivery";
 import { Invalid, ShapeChanged, Unrecoverable } from "./errors";
 import type { Item } from "./item";
 import type { Begun, Commit } from "./ledger";
 import { metaOf, shortID } from "./meta";
-import { checkEnd, isMirror, Mirror } from "./mirror";
+import { checkEnd, Mirror } from "./mirror";
 import { ledger, Records } from "./node";
-import { OutdatedRecords, overwrites, WriteLog } from "./outdated";
+import { OutdatedRecords, WriteLog } from "./outdated";
+import { resetOutlet } from "./outlet";
 import { Overlap } from "./overlap";
 import { Pipeline } from "./pipeline";
+import { type Plan, planOf } from "./plan";
 import { previewOf } from "./preview";
 import { Progress } from "./progress";
 import { deliverQuery } from "./querycommit";
@@ -21,7 +22,7 @@ import { originOf, Reopened } from "./reopened";
 import { RepeatedKeys } from "./repeated";
 import { digestOf, type Resend, resendConflict, type ResendState } from "./resend";
 import { RowWriters } from "./rowwriters";
-import type { Batch, Counts, Data, Integration, RunInfo } from "./types";
+import type { Batch, Counts, Data, Integration, Meta, RunInfo } from "./types";
 
 /** A smaller batch is a whole message, or the end of one. */
 const minOverlapped = 20;
@@ -49,9 +50,10 @@ function invalidOf(items: Item[]): Item[] {
   return invalid;
 }
 
-class Attempt {
+class Attempt implements ItemDetails {
   private readonly info: RunInfo;
   private readonly integration: Integration;
+  private readonly plan: Plan;
   private readonly resend: Begun["resend"];
   private readonly strict: boolean;
   private readonly progress: Progress;
@@ -75,15 +77,15 @@ class Attempt {
   /** Passed to the targets, but not yet accounted for. */
   private open: Item[] = [];
 
-  constructor(info: RunInfo, integration: Integration, begun: Begun) {
+  constructor(info: RunInfo, integration: Integration, plan: Plan, begun: Begun) {
     const senderWaits = info.ctx.message === null && info.ctx.job === null;
     this.info = info;
     this.integration = integration;
+    this.plan = plan;
     this.resend = begun.resend;
     this.strict = integration.onInvalid === "fail" || senderWaits || info.resend !== undefined;
-    this.progress = new Progress(begun, (): Counts => this.account.currentCounts());
-    const stateOf = (item: Item): Omit<ResendState, "meta"> => ({ ...this.delivery.receiptsOf(item), notation: integration.notation, group: this.pipeline.groupOf(item) });
-    this.account = new Account(integration, this.progress, (item) => this.pipeline.metaOf(item), stateOf, originOf(info, integration));
+    this.progress = new Progress(begun);
+    this.account = new Account(integration, plan, this.progress, this, originOf(info, integration));
     this.writeLog = new WriteLog(begun, this.progress);
     this.outdated = begun.outdated && new OutdatedRecords(begun, integration, this.progress);
     this.mayRepeat = begun.open === true;
@@ -95,7 +97,24 @@ class Attempt {
     this.scope = `${integration.name} ${begun.run}`;
   }
 
+  metaOf(item: Item): Meta {
+    return this.pipeline.metaOf(item);
+  }
+
+  stateOf(item: Item): Omit<ResendState, "meta"> {
+    return { ...this.delivery.receiptsOf(item), notation: this.integration.notation, group: this.pipeline.groupOf(item) };
+  }
+
   run(input: unknown): Counts {
+    try {
+      return this.complete(input);
+    } finally {
+      this.account.close();
+      for (let i = 0; i < this.plan.outlets.length; i++) resetOutlet(this.plan.outlets[i]!);
+    }
+  }
+
+  private complete(input: unknown): Counts {
     try {
       this.process(input);
     } catch (error) {
@@ -108,7 +127,7 @@ class Attempt {
 
   private process(input: unknown): void {
     const { info, integration } = this;
-    this.mirror = Mirror.start(integration);
+    if (info.mirrors) this.mirror = Mirror.start(integration);
     if (this.resend) {
       const { record, resend } = parseResent(info, input, this.resend.state as ResendState);
       this.processRecords(info, () => [resentBatch(record, info.meta.line)], resend);
@@ -129,7 +148,7 @@ class Attempt {
     const onSent = (item: Item): void => { account.countSent(item); };
     if (this.mayRepeat && !info.consumes) this.reopened = new Reopened(info, integration, this.progress, pipeline.comparison);
     const { scope, strict, writeLog, reopened } = this;
-    this.delivery = new Delivery(info, integration, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, reopened });
+    this.delivery = new Delivery(info, integration, this.plan, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, reopened });
     this.mirror?.open(info, (item) => pipeline.metaOf(item));
     this.rowWriters = RowWriters.of(info, integration, pipeline);
     if (this.backlog) pipeline.comparison!.postponesClaims = true;
@@ -148,7 +167,7 @@ class Attempt {
     account.requireValid();
     this.outdated?.requireNoneHeld();
     if (pipeline.read === 0 && !excluded && integration.onEmpty === "fail") throw new Invalid("the input has no records; check the system that sends it");
-    for (const items of this.delivery.finish(integration.onEmpty === "write" && !this.resend)) this.pass(items);
+    if (this.plan.files.length > 0) for (const items of this.delivery.finish(integration.onEmpty === "write" && !this.resend)) this.pass(items);
     account.settleCollected("written");
     if (this.mirror) account.note("removed", this.mirror.removeAbsent(pipeline.comparison));
     if (this.mirror && pipeline.read > 0) this.writeLog.addMirrors(integration.targets);
@@ -165,10 +184,11 @@ class Attempt {
     }
   }
 
-  private processBatch(read: Batch, resend: Resend | undefined): void {
+  private processBatch(batch: Batch, resend: Resend | undefined): void {
     const { integration, pipeline } = this;
-    const { changed = this.resend && integration.source.check?.(read.records), ...batch } = read;
-    this.ahead = pipeline.itemsOf(this.resend && changed ? { ...batch, changed } : batch);
+    const changed = batch.changed ?? (this.resend && integration.source.check?.(batch.records));
+    // A changed shape rejects a resent record, and otherwise fails the message as a whole.
+    this.ahead = pipeline.itemsOf(changed ? { ...batch, changed: this.resend ? changed : undefined } : batch);
     if (changed || batch.end !== undefined) this.deliverBacklog(); // either can fail the run
     if (changed) throw changed;
     this.mirror?.noteRead(batch);
@@ -241,7 +261,7 @@ class Attempt {
     this.open = items;
     const passed = this.endsRun(items) ? 0 : this.delivery.deliver(items);
     if (passed === items.length) this.pipeline.comparison?.settle(items);
-    this.open = items.splice(passed);
+    this.open = passed === items.length ? [] : items.splice(passed);
     const finished = this.delivery.defer(items);
     this.account.settle(finished, items.length - finished.length);
     this.reopened?.settle(finished);
@@ -319,15 +339,16 @@ class Attempt {
 
 /** Reads the records of the input, passes them through the steps, and delivers them to the targets. */
 export function run(ctx: Ctx, input: unknown, integration: Integration): Counts {
-  const begun = ledger.begin({ name: integration.name, keyPaths: integration.keyPaths, overwrites: overwrites(integration), remembers: remembers(integration) });
+  const plan = planOf(integration);
+  const begun = ledger.begin({ name: integration.name, keyPaths: integration.keyPaths, overwrites: plan.overwrites, remembers: plan.remembers });
   setConfidential(begun.confidential === true);
   const { resend, preview } = begun;
-  const meta = resend ? (resend.state as ResendState).meta : { ...metaOf(ctx, input, begun.run, begun.time), ...preview?.meta };
+  const meta = resend ? (resend.state as ResendState).meta : metaOf(ctx, input, begun.run, begun.time);
+  if (preview && !resend) Object.assign(meta, preview.meta);
   const allowEmpty = integration.onEmpty === "skip" || integration.onEmpty === "write";
-  const mirrors = integration.targets.some(({ writer }) => isMirror(writer));
-  const info: RunInfo = { ctx, meta, allowEmpty, mirrors, records: new Records(), preview: Boolean(preview), omissions: [], remembers: begun.remembers, ...(resend && { resend: shortID(begun.run) }) };
+  const info: RunInfo = { ctx, meta, allowEmpty, mirrors: plan.mirrors, records: new Records(), preview: Boolean(preview), omissions: [], remembers: begun.remembers, ...(resend && { resend: shortID(begun.run) }) };
   try {
-    if (!preview) return new Attempt(info, integration, begun).run(input);
+    if (!preview) return new Attempt(info, integration, plan, begun).run(input);
     // Only the editor requests a preview, and it expects this result.
     return previewOf(info, integration, preview.records ? [{ records: preview.records }] : integration.source(info, input)) as unknown as Counts;
   } catch (error) {
