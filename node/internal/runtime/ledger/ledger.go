@@ -5,10 +5,11 @@ package ledger
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"log/slog"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -80,7 +81,7 @@ func New(cfg Config) *Ledger {
 		cfg: cfg, wake: make(chan struct{}, 1), flushing: make(chan struct{}, 1),
 		running: map[*service.Call]*attempt{}, unsaved: map[string]*progress{}, pending: map[generation]*updates{}, turns: map[string]chan struct{}{},
 		writes:     writeLogs{unsaved: map[string]writes{}, watches: map[string]cachedWatch{}, loaded: map[string]*loadedWrites{}},
-		groups:     commitGroups{latest: map[string]*commitGroup{}},
+		groups:     commitGroups{latest: map[string]*commitGroup{}, messages: map[string]int{}},
 		superseded: map[string]int{},
 		CounterVec: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "signalbox_integration_records_total", Help: "Records that integrations have read on this node, by their first outcome: written, skipped or rejected.",
@@ -122,7 +123,15 @@ var errODBDown = errors.New("the ODB is unavailable")
 
 // digest returns 24 hexadecimal digits that identify a list of texts.
 func digest(parts ...string) string {
-	return fmt.Sprintf("%.12x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
+	text := append(make([]byte, 0, 256), '[') // as fmt's %q writes the list, which would take several times as long
+	for i, part := range parts {
+		if i > 0 {
+			text = append(text, ' ')
+		}
+		text = strconv.AppendQuote(text, part)
+	}
+	sum := sha256.Sum256(append(text, ']'))
+	return hex.EncodeToString(sum[:12])
 }
 
 // entryKey returns the key of the entry with an ID. It follows the ID, so that one read finds it.
