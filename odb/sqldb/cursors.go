@@ -61,8 +61,9 @@ func (db *DB) ReadCursor(ctx context.Context, name, after string, limit int) (en
 	}
 	const op = "read cursor"
 	size := pageSize(limit, max(limit, 1))
-	if after == "" && replayOf(ctx) == nil {
-		return db.readFirstPage(ctx, op, name, size)
+	needsSettings := after != "" && db.dialect.replan != nil
+	if !needsSettings && replayOf(ctx) == nil {
+		return db.queryCursor(ctx, op, name, after, size)
 	}
 	err = db.lookDurable(ctx, op, name, func(t *durableTx) error {
 		entries, err = t.readCursor(name, after, size)
@@ -71,11 +72,12 @@ func (db *DB) ReadCursor(ctx context.Context, name, after string, limit int) (en
 	return entries, err
 }
 
-// readFirstPage reads the start of a cursor without a transaction, because every node polls some small ones.
-// Further pages need [postgresDurableSettings], or each could sort the rest of a large cursor.
-func (db *DB) readFirstPage(ctx context.Context, op, name string, limit int64) (entries []odb.CursorEntry, err error) {
+// queryCursor reads a page without a transaction, because every node polls some small cursors, and each message of an
+// integration reads one entry. On PostgreSQL, a page after the first needs [postgresDurableSettings], or it could sort
+// the rest of a large cursor.
+func (db *DB) queryCursor(ctx context.Context, op, name, after string, limit int64) (entries []odb.CursorEntry, err error) {
 	err = db.readSlots.run(ctx, op, name, func() error {
-		err := db.query(ctx, readCursor, []any{name, beforeCursorKeys, limit}, func(rows *sql.Rows) (err error) {
+		err := db.query(ctx, readCursor, []any{name, cmp.Or(after, beforeCursorKeys), limit}, func(rows *sql.Rows) (err error) {
 			entries = nil
 			for err == nil && rows.Next() {
 				entries, err = appendCursorEntry(entries, rows)
