@@ -98,8 +98,27 @@ func lookUpInBatches(s *site, db database) {
 			s.exec(db, fmt.Sprintf("CREATE INDEX %s_k ON %[1]s (k)", table))
 			s.sub(typ+" with an index", compare)
 		}
+		if db.driver == "sqlite" {
+			s.sub(typ+" after many keys", func(s *site) { lookUpAfterManyKeys(s, db, table, keys) })
+		}
 	}
 	lookUpManyKeys(s, db)
+}
+
+// After 1,000 keys, SQLite joins the others with the table's index.
+func lookUpAfterManyKeys(s *site, db database, table string, keys []object) {
+	var first []object
+	for i := range 1000 {
+		first = append(first, keyed(1000+i)...)
+	}
+	records := []object{{"lines": first}}
+	for _, key := range keys {
+		records = append(records, object{"lines": []object{key}})
+	}
+	_, queries := s.compareLookups(db, table, records, object{"options": object{"each": []any{"lines", 0}, "onMissing": "empty"}})
+	if queries > len(keys)/3 {
+		s.t.Errorf("got %d queries", queries)
+	}
 }
 
 func lookUpManyKeys(s *site, db database) {

@@ -26,7 +26,15 @@ import (
 // pragmaDefaults are set on every connection, in this order: waiting for a lock
 // comes first, so that setting the others can wait.
 func pragmaDefaults() [][2]string {
-	return [][2]string{{"busy_timeout", "10000"}, {"journal_mode", "wal"}, {"synchronous", "full"}, {"foreign_keys", "on"}}
+	return [][2]string{
+		{"busy_timeout", "10000"},
+		{"journal_mode", "wal"},
+		{"synchronous", "full"},
+		{"foreign_keys", "on"},
+		// A batch of 1,000 scattered rows changes about 1,500 pages. They fit the cache, and several batches share a checkpoint.
+		{"cache_size", "-8192"}, // KiB
+		{"wal_autocheckpoint", "4000"},
+	}
 }
 
 var pragmaValue = regexp.MustCompile(`^[A-Za-z0-9_]{1,40}$`)
@@ -43,10 +51,9 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 	for _, p := range pragmaDefaults() {
 		name, value := p[0], p[1]
 		if set, ok := cfg.spec.Options[name]; ok {
-			value = set
-		}
-		if !pragmaValue.MatchString(value) {
-			return nil, dialect{}, fmt.Errorf("the option %s is %q; expected a word or a number", name, value)
+			if value = set; !pragmaValue.MatchString(value) {
+				return nil, dialect{}, fmt.Errorf("the option %s is %q; expected a word or a number", name, value)
+			}
 		}
 		query.Add("_pragma", name+"("+value+")")
 	}

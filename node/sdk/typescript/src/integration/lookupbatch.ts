@@ -1,6 +1,6 @@
 // Looks up the keys of a batch together. A key without a result here is left to the query for a single key.
 import { ServiceError } from "@signalbox/sdk";
-import { type BatchDialect, batchDialects, type LookupTable, padded, positionColumn } from "./lookupsql";
+import { type BatchDialect, batchDialects, type LookupTable, padded, positionColumn, valuesOf } from "./lookupsql";
 import { dialectOf, isFakeDatabase } from "./node";
 import { select } from "./query";
 import { invalidValue } from "./refusal";
@@ -18,6 +18,8 @@ const minKeys = 4;
 /** A query ends after so many rows per key. It is repeated for the keys that do not have several yet. */
 const rowsPerKey = 4;
 const maxRounds = 4;
+/** After so many keys, a look at the query plan pays off. */
+const keysBeforePlan = 1000;
 
 /** The row of an ambiguous key is not used. */
 const several = [null, null];
@@ -31,6 +33,7 @@ export class BatchQuery {
   /** Null if the table cannot be queried in batches. */
   private dialect: BatchDialect | null | undefined;
   private names: string[] = [];
+  private queriedKeys = 0;
 
   /** Rows have only the `fields`, if those are set. With `usesFirst`, the query for a single key chooses among several. */
   constructor(run: RunInfo, table: LookupTable, fields: readonly string[] | undefined, usesFirst: boolean) {
@@ -58,6 +61,7 @@ export class BatchQuery {
 
   private resolveValid(keys: Key[]): void {
     try {
+      this.preferIndex(keys);
       this.match(keys);
     } catch (error) {
       if (!ServiceError.is(error, "sql_failed") && !ServiceError.is(error, "timeout")) throw error;
@@ -66,6 +70,17 @@ export class BatchQuery {
       if (valid.length < keys.length) this.resolveValid(valid);
       else this.dialect = null;
     }
+  }
+
+  /** Switches to the dialect's variant for an index, once there are enough keys. */
+  private preferIndex(keys: Key[]): void {
+    const { run, table, names } = this;
+    const { indexed, ...plain } = this.dialect!;
+    this.queriedKeys += keys.length;
+    if (indexed === undefined || names.length > 1 || this.queriedKeys <= keysBeforePlan) return;
+    const [sql, params] = indexed.dialect.statement(table, names, [], 1);
+    const plan = recoverably(run, table.connection, (db) => [...select(db, `${indexed.explain} ${sql}`, params)].flat());
+    this.dialect = indexed.usesIndex(plan) ? indexed.dialect : plain;
   }
 
   /** Returns the keys that the types of the columns accept. Its queries read no rows. */
@@ -108,7 +123,7 @@ export class BatchQuery {
   /** Calls `visit` for each row and each key that matches it, and returns the number of rows. */
   private read(keys: Key[], limit: number, visit: (position: number, row: Data) => void): number {
     const { fields, table } = this;
-    const [sql, params] = this.dialect!.statement(table, this.names, keys.map((key) => key.params), limit);
+    const [sql, params] = this.dialect!.statement(table, this.names, valuesOf(keys, "params"), limit);
     return recoverably(this.run, table.connection, (db) => {
       let count = 0;
       for (const rows of select(db, sql, params)) {
@@ -132,11 +147,11 @@ export class BatchQuery {
 function withPlainValue(keys: Key[], name: string, excludes: BatchDialect["excludes"]): Key[] {
   const plain: Key[] = [];
   const values: unknown[] = [];
-  for (let i = 0, n = keys.length; i < n; i++) {
+  for (let i = 0, count = 0, n = keys.length; i < n; i++) {
     const value: unknown = keys[i]!.params[name];
     if (typeof value === "string" ? value === "" : typeof value !== "boolean" && !Number.isFinite(value)) continue;
-    plain.push(keys[i]!);
-    values.push(value);
+    plain[count] = keys[i]!;
+    values[count++] = value;
   }
   // One test for all values is much faster than one for each.
   return excludes?.(values.join(" ")) ? plain.filter((_, i) => !excludes(String(values[i]))) : plain;

@@ -21,10 +21,19 @@ export interface BatchDialect {
   rounded?: RegExp;
   /** Returns the query and its parameters. If it has fewer rows than the limit, they are all the matches. */
   statement(table: LookupTable, names: string[], keys: Data[], limit: number): [string, Data];
+  /** A variant for one column that is faster if its plan uses an index, and otherwise far slower. */
+  indexed?: { dialect: BatchDialect; explain: string; usesIndex: (plan: Data[]) => boolean };
 }
 
 export const columnsOf = ({ driver, columns = [] }: LookupTable, prefix = ""): string =>
   columns.map((name) => prefix + quoteName(name, driver)).join(", ") || `${prefix}*`;
+
+/** It is faster than `map`, which calls a function for each object. */
+export function valuesOf(objects: Data[], name: string): Data[] {
+  const values: Data[] = [];
+  for (let i = 0, n = objects.length; i < n; i++) values[i] = objects[i][name];
+  return values;
+}
 
 /** Rounds up to a power of two, so that few different statements are prepared. */
 export const padded = (count: number): number => 1 << (32 - Math.clz32(count - 1));
@@ -43,7 +52,7 @@ const postgres: BatchDialect = {
   excludes: (text) => hasControls(text) || (text.includes(":") && /:\d\d(\.\d{7}|(\.\d+)?[+-]\d\d:\d\d)/.test(text)),
   statement(table, names, keys, limit) {
     const params: Data = {};
-    for (const [i, name] of names.entries()) params[`k${i}`] = `{${JSON.stringify(keys.map((key) => key[name])).slice(1, -1)}}`;
+    for (const [i, name] of names.entries()) params[`k${i}`] = `{${JSON.stringify(valuesOf(keys, name)).slice(1, -1)}}`;
     const columns = names.map((name) => quoteName(name, table.driver));
     const arrays = `unnest(${names.map((_, i) => `:k${i}`).join(", ")})`;
     const inArrays = columns.map((column, i) => `${column} = ANY(:k${i})`).join(" AND ");
@@ -56,13 +65,29 @@ const postgres: BatchDialect = {
   },
 };
 
+/** Joins the table itself, instead of its filtered rows. */
+const indexedSQLite: BatchDialect = {
+  maxKeys: 500,
+  excludes: hasControls,
+  statement(table, names, keys, limit) {
+    const name = names[0]!;
+    const joined = `json_each(:keys) AS k CROSS JOIN ${quoteTable(table)} AS m ON m.${quoteName(name, table.driver)} = +k.value`;
+    return [`SELECT k.key AS ${positionColumn}, ${columnsOf(table, "m.")} FROM ${joined} LIMIT ${limit}`, { keys: JSON.stringify(valuesOf(keys, name)) }];
+  },
+};
+
 /** The keys are one JSON array. Like a parameter, the result of an expression has no affinity. */
 const sqlite: BatchDialect = {
   maxKeys: 500,
   excludes: hasControls,
+  indexed: {
+    dialect: indexedSQLite,
+    explain: "EXPLAIN QUERY PLAN",
+    usesIndex: (plan) => plan.some(({ detail }) => /^SEARCH m USING (?!AUTOMATIC)(?!.*ANY\()/.test(detail)),
+  },
   statement(table, names, keys, limit) {
     const isSingle = names.length === 1;
-    const list = isSingle ? keys.map((key) => key[names[0]!]) : keys.map((key) => names.map((name) => key[name]));
+    const list = isSingle ? valuesOf(keys, names[0]!) : keys.map((key) => names.map((name) => key[name]));
     const values = isSingle ? ["+k.value"] : names.map((_, i) => `(k.value ->> ${i})`);
     const columns = names.map((name) => quoteName(name, table.driver));
     const filter = `(${columns.join(", ")}) IN (SELECT ${values.join(", ")} FROM json_each(:keys) AS k)`;
