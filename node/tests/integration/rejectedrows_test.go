@@ -9,15 +9,17 @@ import (
 )
 
 // checkedFile returns rows whose qty is negative for every nth, if n is not 0.
-func checkedFile(rows, n int) string {
+func checkedFile(rows, n int) string { return fileWithQuantity(rows, n, "-1") }
+
+func fileWithQuantity(rows, n int, odd string) string {
 	var file strings.Builder
 	file.WriteString("sku,qty\n")
 	for sku := 1; sku <= rows; sku++ {
-		qty := 1
+		qty := "1"
 		if n > 0 && sku%n == n/2 {
-			qty = -1
+			qty = odd
 		}
-		fmt.Fprintf(&file, "%d,%d\n", sku, qty)
+		fmt.Fprintf(&file, "%d,%s\n", sku, qty)
 	}
 	return file.String()
 }
@@ -79,7 +81,7 @@ func rejectRows(s *site, db database) {
 	s.hasRows(db, "SELECT count(*) FROM checked WHERE sku = qty", "31")
 }
 
-// TestRejectedRowCost measures what a violated CHECK adds to a load of 10,000 rows.
+// TestRejectedRowCost measures what a violated CHECK adds to a load of 10,000 rows, and what an invalid number adds.
 func TestRejectedRowCost(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	const rows = 10_000
@@ -90,10 +92,10 @@ func TestRejectedRowCost(t *testing.T) {
 			s.exec(db, createChecked)
 			s.deployChecked(db, "mode: upsert, key: [sku]")
 			files := 0
-			load := func(n, rejected int) float64 {
+			load := func(n, rejected int, odd string) float64 {
 				s.exec(db, "DELETE FROM checked")
 				files++
-				s.drop(fmt.Sprint(files, ".csv"), checkedFile(rows, n))
+				s.drop(fmt.Sprint(files, ".csv"), fileWithQuantity(rows, n, odd))
 				s.done(int64(rows-rejected), 0, int64(rejected))
 				return s.last.Updated.Sub(s.last.Started).Seconds() * 1000
 			}
@@ -101,9 +103,11 @@ func TestRejectedRowCost(t *testing.T) {
 				rejected int
 				bound    float64
 			}{{100, 5}, {1000, 3}} {
-				valid, mixed := testkit.Medians(3, func() float64 { return load(0, 0) }, func() float64 { return load(rows/c.rejected, c.rejected) })
+				valid, mixed := testkit.Medians(3, func() float64 { return load(0, 0, "") }, func() float64 { return load(rows/c.rejected, c.rejected, "-1") })
 				each := (mixed - valid) / float64(c.rejected)
 				testkit.Report(t, testkit.Measured(fmt.Sprintf("one of %d rejected rows", c.rejected), each, "ms").AtMost(c.bound).Target(2))
+				unmapped := (load(rows/c.rejected, c.rejected, "x") - valid) / float64(c.rejected)
+				testkit.Report(t, testkit.Measured(fmt.Sprintf("one of %d rows that the mapping rejects", c.rejected), unmapped, "ms"))
 			}
 		})
 	}

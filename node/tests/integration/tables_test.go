@@ -113,6 +113,7 @@ func TestTables(t *testing.T) {
 			tests := map[string]func(*site, database){
 				"lookup": lookUpCustomers, "header and lines": storeInvoices, "update": updateOnly, "retain": retainValues, "copy": copyTable,
 				"times": exportTimes, "keys": distinguishKeys, "rejected rows": rejectRows, "batched lookups": lookUpInBatches,
+				"equal keys": orderEqualKeys,
 			}
 			if driver == "postgres" {
 				tests["sftp"], tests["workbook"], tests["filter"] = loadFromSFTP, loadWorkbook, filterOrders

@@ -65,6 +65,9 @@ func newTableLoad(t *testing.T) *tableLoad {
 		}
 	}
 	ops["integration.notations"] = func(context.Context, *service.Call, json.RawMessage) (any, error) { return []any{}, nil }
+	ops["sql.dialect"] = func(context.Context, *service.Call, json.RawMessage) (any, error) {
+		return map[string]any{"dialect": "postgres", "fake": true}, nil
+	}
 	ops["integration.begin"] = func(context.Context, *service.Call, json.RawMessage) (any, error) {
 		return map[string]any{"run": "run", "time": "2027-03-01T00:00:00Z", "background": l.background}, nil
 	}

@@ -21,7 +21,7 @@ const host: Run = (op, args, check) => engine().nodeHost(op, args, check);
 
 const deferrables = new WeakSet<Write>();
 
-/** Declares that a function uses only its transaction and catches no error, so an execMany may fail after it has returned. */
+/** Declares that a function uses only its transaction, and that the error of an execMany may be thrown by its next statement. */
 export function deferrable(write: Write): Write {
   deferrables.add(write);
   return write;

@@ -51,6 +51,9 @@ export interface RemovalStatements {
   removeAbsent: string;
 }
 
+/** The column of `storedKeys` with the number of rows. */
+export const rowCountColumn = "signalbox_rows";
+
 /** MySQL needs a round trip for each execution, so one lists this many keys. */
 const keysAtOnce = 100;
 
@@ -137,6 +140,15 @@ export class Statements {
       return `EXISTS (SELECT 1 FROM ${this.#table} WHERE ${this.#match(`r${i}_`)})`;
     });
     return [`SELECT CASE WHEN ${tests.join(" AND ")} THEN 1 ELSE 0 END AS found`, params];
+  }
+
+  /** Returns a query for the stored keys that match any of `width` keys, and the parameters of its executions for the rows. */
+  storedKeys(rows: readonly Data[], width: number): [string, Data[]] {
+    const prefixes = Array.from({ length: width }, (_, i) => `r${i}_`);
+    const key = this.#key.map((c) => `${this.#name(c)} AS ${this.#name(c)}`).join(", ");
+    const matches = prefixes.map((prefix) => this.#match(prefix)).join(" OR ");
+    const sql = `SELECT ${key}, COUNT(*) AS ${rowCountColumn} FROM ${this.#table} WHERE ${matches} GROUP BY ${this.#names(this.#key)}`;
+    return [sql, this.#bindKeys(rows, prefixes)];
   }
 
   /** Returns the statements of a mirror, whose columns are the key. `number` distinguishes the mirrors of a transaction. */

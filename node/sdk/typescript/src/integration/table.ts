@@ -1,11 +1,11 @@
 import { hash, ServiceError, type SqlExecutor } from "@signalbox/sdk";
-import type { TableExecutor } from "../sql";
 import { deferrable } from "./background";
 import { Invalid } from "./errors";
 import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable, isFakeDatabase } from "./node";
 import { checkNoNul, describeValues, detailsOf } from "./refusal";
 import { Statements, type TableColumn, type TableName } from "./statements";
+import { inKeyOrder, type KeyedTable, keyText, type Plan, type Write } from "./tablekeys";
 import { atomically } from "./transaction";
 import type { Data, RunInfo, Writer } from "./types";
 
@@ -18,8 +18,6 @@ export interface TableOptions extends TableName {
   create?: boolean;
   columns: readonly TableColumn[];
 }
-
-type Write = (tx: SqlExecutor & TableExecutor, results: Data[]) => void;
 
 /** SQLSTATEs of invalid data, constraints, a view's check option, an oversized index entry and a trigger's exception. */
 const dataStates = /^(22|23|44|54000|45000|P0001)/;
@@ -38,14 +36,6 @@ function rejection(driver: string, error: unknown): string | undefined {
   const byNumber = driver === "sqlite" ? sqliteDataErrors.includes(number & 0xff) : mysqlDataErrors.includes(number);
   const byValue = error.code === "invalid_arguments" ? row !== undefined : constraint !== undefined || dataStates.test(sqlstate);
   return byNumber || byValue ? error.message.replace(` (row at index ${row})`, "") : undefined;
-}
-
-const keyText = (row: Data, key: readonly string[]): string => JSON.stringify(key.map((name) => row[name]));
-
-/** Is equal for keys that a common collation treats as equal, which ignores case, accents and trailing spaces. */
-function loosely(key: string): string {
-  const text = key.toLowerCase();
-  return (/[^ -~]/.test(text) ? text.toUpperCase().toLowerCase().normalize("NFKD").replace(/\p{M}/gu, "") : text).replaceAll(" ", "");
 }
 
 function update(tx: SqlExecutor, options: TableOptions, statements: Statements, rows: Data[]): void {
@@ -80,68 +70,66 @@ function hasEmpty(rows: Data[], columns: readonly TableColumn[]): boolean {
   return false;
 }
 
-/** Omits empty `retain` columns, with one statement per combination. Rows whose keys may be equal stay in order. */
-function rowWriter(options: TableOptions): Write {
-  const { columns, key = [] } = options;
-  const optional = columns.filter(({ name, retain }) => retain === true && !key.includes(name));
-  if (optional.length === 0) return columnWriter(options, columns);
-  const writeComplete = columnWriter(options, columns);
-  return (tx, rows) => {
-    if (!hasEmpty(rows, optional)) {
-      writeComplete(tx, rows);
-      return;
-    }
-    const combinations = new Map<string, Data[]>();
-    const keys = new Map<string, string>();
-    const flush = (): void => {
-      for (const alike of combinations.values()) {
-        columnWriter(options, columns.filter((c) => !optional.includes(c) || alike[0][c.name] !== null))(tx, alike);
-      }
+/** Returns lists of rows with the same empty columns, to be written in order. Rows with the same key stay in order. */
+function groupByEmpty(rows: Data[], optional: readonly TableColumn[], key: readonly string[]): { groups: Data[][]; isReordered: boolean } {
+  const groups: Data[][] = [];
+  const open = new Map<string, Data[]>();
+  const combinations = new Map<string, string>();
+  let isReordered = false;
+  for (const row of rows) {
+    const combination = optional.map(({ name }) => (row[name] === null ? "0" : "1")).join("");
+    const id = keyText(row, key);
+    if ((combinations.get(id) ?? combination) !== combination) {
+      open.clear();
       combinations.clear();
-      keys.clear();
-    };
-    for (const row of rows) {
-      const combination = optional.map(({ name }) => (row[name] === null ? "0" : "1")).join("");
-      const id = loosely(keyText(row, key));
-      if ((keys.get(id) ?? combination) !== combination) flush();
-      keys.set(id, combination);
-      if (!combinations.has(combination)) combinations.set(combination, []);
-      combinations.get(combination)!.push(row);
     }
-    flush();
-  };
+    combinations.set(id, combination);
+    let group = open.get(combination);
+    if (group === undefined) {
+      group = [];
+      open.set(combination, group);
+      groups.push(group);
+    }
+    group.push(row);
+    isReordered ||= group !== groups.at(-1);
+  }
+  return { groups, isReordered };
 }
 
-/** Divides results before each key that only the database can tell from an earlier one. */
-function splitAtSimilarKeys(results: Data[], key: readonly string[]): Data[][] {
-  const parts: Data[][] = [[]];
-  const spellings = new Map<string, string>();
-  for (const result of results) {
-    const exact = keyText(result.key, key);
-    const loose = loosely(exact);
-    if ((spellings.get(loose) ?? exact) !== exact) {
-      parts.push([]);
-      spellings.clear();
-    }
-    spellings.set(loose, exact);
-    parts.at(-1)!.push(result);
-  }
-  return parts;
+/** Omits empty `retain` columns, with one statement per combination. */
+function rowWriter(options: TableOptions, table: KeyedTable): Write {
+  const { columns, mode, key = [] } = options;
+  const optional = columns.filter(({ name, retain }) => retain === true && !key.includes(name));
+  const writeComplete = columnWriter(options, columns);
+  if (optional.length === 0) return writeComplete;
+  const overwrites = mode !== "insert" && mode !== "replace";
+  return inKeyOrder(table, (rows): Plan => {
+    if (!hasEmpty(rows, optional)) return { write: (tx) => { writeComplete(tx, rows); } };
+    const { groups, isReordered } = groupByEmpty(rows, optional, key);
+    const write: Plan["write"] = (tx) => {
+      for (const alike of groups) columnWriter(options, columns.filter((c) => !optional.includes(c) || alike[0][c.name] !== null))(tx, alike);
+    };
+    if (!overwrites || !isReordered) return { write };
+    return { write, expected: { stored: [...new Map(rows.map((row) => [keyText(row, key), row])).values()] } };
+  });
 }
 
 /** Replaces the rows of each key. Of several results with one key, the last one counts. */
-function replacingWriter(options: TableOptions): Write {
-  const { columns, key = [] } = options;
-  const byKey = new Statements(options, columns.filter(({ name }) => key.includes(name)), key);
-  const insert = rowWriter(options);
-  return (tx, all) => {
-    for (const results of splitAtSimilarKeys(all, key)) {
-      const latest = [...new Map<string, Data>(results.map((result) => [keyText(result.key, key), result])).values()];
+function replacingWriter(options: TableOptions, table: KeyedTable): Write {
+  const { key = [] } = options;
+  const byKey = new Statements(options, table.key, key);
+  const insert = rowWriter(options, table);
+  return inKeyOrder(table, (results): Plan => {
+    const latest = [...new Map<string, Data>(results.map((result) => [keyText(result.key, key), result])).values()];
+    const rows = latest.flatMap((result) => result.rows);
+    const write: Plan["write"] = (tx) => {
       tx.execMany(byKey.delete(), byKey.bind(latest.map((result) => result.key)), byKey.combining("delete"));
-      const rows = latest.flatMap((result) => result.rows);
       if (rows.length > 0) insert(tx, rows);
-    }
-  };
+    };
+    if (latest.length < 2 || rows.length === 0) return { write };
+    const keysOf = (hasRows: boolean): Data[] => latest.filter((result) => result.rows.length > 0 === hasRows).map((result) => result.key);
+    return { write, expected: { stored: keysOf(true), rows: rows.length, removed: keysOf(false) } };
+  });
 }
 
 function mirroringOf(options: TableOptions, mirror: MirrorOptions): Mirroring {
@@ -163,10 +151,12 @@ WHERE t.table_schema = ${inSchema} AND e.transactions <> 'YES' AND (
 ) LIMIT 1`;
 
 /** Reports whether a write to a table of MySQL can reach an engine such as MyISAM. */
-function lacksTransactions({ connection, schema = "", table }: TableOptions, run: RunInfo): boolean {
-  if (isFakeDatabase(connection)) return false;
+const reachesOtherEngine = (tx: SqlExecutor, { schema = "", table }: TableOptions): boolean => tx.one(withoutTransactions, { schema, name: table }) !== null;
+
+function lacksTransactions(options: TableOptions, run: RunInfo): boolean {
+  if (isFakeDatabase(options.connection)) return false;
   let found = false;
-  atomically(run, connection, (tx) => { found = tx.one(withoutTransactions, { schema, name: table }) !== null; });
+  atomically(run, options.connection, (tx) => { found = reachesOtherEngine(tx, options); });
   return found;
 }
 
@@ -180,16 +170,23 @@ function requireAssumedTypes({ connection, driver, schema, table, columns }: Tab
 export function toTable(options: TableOptions): Writer {
   const { connection, driver, mode, columns, key = [] } = options;
   const replaces = mode === "replace";
+  let isTransactional: boolean | undefined; // in the current run
+  const table: KeyedTable = {
+    name: options,
+    key: columns.filter(({ name }) => key.includes(name)),
+    canUndo: (tx) => (isTransactional ??= driver !== "mysql" || !reachesOtherEngine(tx, options)),
+  };
   const writer: Writer = {
     kind: "table",
     connection,
     table: options.table,
-    write: deferrable(replaces ? replacingWriter(options) : rowWriter(options)),
+    write: deferrable(replaces ? replacingWriter(options, table) : rowWriter(options, table)),
     rejection: (error) => rejection(driver, error),
   };
   if (driver === "postgres") writer.checkPreview = checkNoNul;
   if (driver === "mysql") writer.lacksTransactions = (run) => lacksTransactions(options, run);
   writer.prepare = ({ ctx }) => {
+    isTransactional = undefined;
     if (options.create === true) ctx.conn.sql(connection).exec(new Statements(options, columns, key).create(!replaces));
     requireAssumedTypes(options);
   };
