@@ -92,17 +92,21 @@ async function onlyChanges({ page, step, look, at, start, upload, part, select, 
 const catalog = (...lines) => ['SKU,Price', ...lines, ''].join('\n')
 const stored = 'SELECT SKU, Price FROM catalog ORDER BY SKU'
 
-async function mirror({ page, step, look, at, api, start, upload, part, select, counts, create, drop, rows, button, dialog }) {
+async function mirror({ page, step, look, at, api, start, fill, part, select, counts, create, drop, rows, button, dialog }) {
   await step('a mirror asks under To do before it removes most of its rows', async () => {
-    const complete = catalog('A,1', 'B,2', 'C,3')
     await start('Mirror a file into a table', 'catalog')
-    await upload('catalog.csv', complete)
+    await button('Paste text').click()
+    await fill('Sample text', catalog('A,1', 'B,2', 'C,3'))
+    await page.locator('.builder-records').first().waitFor()
     await part('SQL table')
     await select('Key columns', 'SKU')
     await counts(3, 3, 0, 0)
     await look('builder-mirror')
     await create('catalog')
-    drop('catalog-in', '1.csv', complete)
+    await button('Run with the sample').click()
+    await button('Send').click()
+    await dialog.getByText('3 read, 3 written').waitFor()
+    await button('Done').click()
     await rows('catalog.db', stored, 3)
     drop('catalog-in', '2.csv', catalog('A,4'))
     await until(async () => (await api('todo')).body.items.some((one) => one.kind === 'removal'), 'the question')
