@@ -1,6 +1,7 @@
 // The step that skips unchanged records. The node computes their digests, and remembers those that were delivered.
 import { Invalid, NotSingle } from "./errors";
-import { type Item, problemOf } from "./item";
+import { evaluate } from "./formula";
+import { currentRecords, type Item, problemOf } from "./item";
 import type { Mirroring } from "./mirror";
 import { memory } from "./node";
 import { mayMark } from "./order";
@@ -170,13 +171,14 @@ export class Comparison {
     const hasMirrors = this.mirrors.length > 0;
     const marksUnchanged = hasMirrors || this.precedesGroup;
     const { meta } = this.run;
+    const evaluated = evaluate(read, currentRecords(items)) ?? [];
     const valid: Item[] = [];
     const rows: Data[] = [];
     for (let i = 0, count = 0, n = items.length; i < n; i++) {
       const item = items[i]!;
       if (item.problem !== undefined) continue;
       try {
-        rows[count] = read(item.record, usesMeta ? this.metaOf(item) : meta);
+        rows[count] = evaluated[i] ?? read(item.record, usesMeta ? this.metaOf(item) : meta);
         if (hasMirrors) this.addMirrorKeys(item, rows[count]);
         if (marksUnchanged) item.unchanged = true;
         valid[count++] = item;
