@@ -164,9 +164,6 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	l.mu.Lock()
 	l.running[c] = a
 	l.mu.Unlock()
-	if !a.Bulk {
-		c.AtEnd(l.groups.addMessage(progressCursor(a.integration).Name()))
-	}
 	c.AtEnd(outcomes.Protect(ctx, c))
 	c.AtEnd(func() { l.release(a, ctx.Err()) })
 	return out, nil

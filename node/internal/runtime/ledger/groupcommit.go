@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"time"
 
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
@@ -17,14 +16,9 @@ const (
 	maxGroupedValue = odb.MaxBatchBytes / maxGroupEntries / 2
 )
 
-// maxLinger is how long a group of a busy cursor waits for more entries.
-const maxLinger = 5 * time.Millisecond
-
 // commitGroup has the entries that one transaction will store.
 type commitGroup struct {
 	entries map[string]odb.CursorEntry // by key
-	wanted  int                        // entries, for which it lingers
-	filled  chan struct{}              // closed when it has those; nil unless it lingers
 	started bool
 	done    chan struct{}
 	err     error // valid once done is closed
@@ -34,8 +28,6 @@ type commitGroup struct {
 type commitGroups struct {
 	mu     sync.Mutex
 	latest map[string]*commitGroup
-
-	messages map[string]int // the running attempts of single messages, by the name of their cursor
 }
 
 // writeInGroup is like [Ledger.write], but the headers that arrive during one write share the next. Concurrent
@@ -54,7 +46,6 @@ func (l *Ledger) writeInGroup(ctx context.Context, cursor record.Cursor, entries
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	if previous != nil {
-		l.groups.linger(cursor.Name(), group)
 		<-previous.done
 	}
 	group.err = l.write(ctx, cursor, l.groups.start(group))
@@ -73,43 +64,7 @@ func (c *commitGroups) join(cursor string, entry odb.CursorEntry) (group, previo
 		c.latest[cursor] = group
 	}
 	group.entries[entry.Key] = entry
-	if group.filled != nil && len(group.entries) >= group.wanted {
-		close(group.filled)
-		group.filled = nil
-	}
 	return group, previous, isFirst
-}
-
-// linger waits until half of the running messages have joined a group. A transaction costs more than a small
-// message, and the other half keeps the processors busy.
-func (c *commitGroups) linger(cursor string, group *commitGroup) {
-	c.mu.Lock()
-	group.wanted = min(c.messages[cursor]/2, maxGroupEntries)
-	if len(group.entries) >= group.wanted {
-		c.mu.Unlock()
-		return
-	}
-	filled := make(chan struct{})
-	group.filled = filled
-	c.mu.Unlock()
-	select {
-	case <-filled:
-	case <-time.After(maxLinger):
-	}
-}
-
-// addMessage counts a running attempt of a single message, until the result is called.
-func (c *commitGroups) addMessage(cursor string) (remove func()) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.messages[cursor]++
-	return func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if c.messages[cursor]--; c.messages[cursor] == 0 {
-			delete(c.messages, cursor)
-		}
-	}
 }
 
 func (c *commitGroups) start(group *commitGroup) []odb.CursorEntry {

@@ -58,39 +58,3 @@ func TestConcurrentHeadersShareAWrite(t *testing.T) {
 		}
 	})
 }
-
-func TestBusyCursorWaitsForHalfOfItsMessages(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		cursor, cursors := progressCursor("adt"), &heldCursors{results: make(chan error)}
-		l := New(Config{Cursors: cursors, Now: time.Now})
-		l.fence.Term = 1
-		for range 6 {
-			defer l.groups.addMessage(cursor.Name())()
-		}
-		write := func(id string) {
-			go func() { _ = l.writeInGroup(t.Context(), cursor, []odb.CursorEntry{entryOf(id, id)}) }()
-		}
-		complete := func() { cursors.results <- nil }
-		for i, step := range []struct {
-			act   func()
-			sizes []int // of the writes that have started
-		}{
-			{func() { write("a") }, []int{1}}, // an idle cursor does not wait
-			{func() { write("b") }, []int{1}},
-			{complete, []int{1}},
-			{func() { write("c") }, []int{1}},
-			{func() { write("d") }, []int{1, 3}},
-			{func() { write("e") }, []int{1, 3}},
-			{complete, []int{1, 3}},
-			{func() { <-time.After(maxLinger) }, []int{1, 3, 1}}, // the other messages are slow
-		} {
-			step.act()
-			synctest.Wait()
-			if !slices.Equal(cursors.sizes, step.sizes) {
-				t.Fatalf("step %d: got writes of %v entries; want %v", i, cursors.sizes, step.sizes)
-			}
-		}
-		complete()
-	})
-}

@@ -81,7 +81,7 @@ func New(cfg Config) *Ledger {
 		cfg: cfg, wake: make(chan struct{}, 1), flushing: make(chan struct{}, 1),
 		running: map[*service.Call]*attempt{}, unsaved: map[string]*progress{}, pending: map[generation]*updates{}, turns: map[string]chan struct{}{},
 		writes:     writeLogs{unsaved: map[string]writes{}, watches: map[string]cachedWatch{}, loaded: map[string]*loadedWrites{}},
-		groups:     commitGroups{latest: map[string]*commitGroup{}, messages: map[string]int{}},
+		groups:     commitGroups{latest: map[string]*commitGroup{}},
 		superseded: map[string]int{},
 		CounterVec: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "signalbox_integration_records_total", Help: "Records that integrations have read on this node, by their first outcome: written, skipped or rejected.",
