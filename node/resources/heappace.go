@@ -14,6 +14,10 @@ const (
 	maxHeapGrowth = 128 << 20
 )
 
+// usualPlainData is how much data without pointers a node has without a large job. More, such as the digests of a
+// million keys, does not slow a collection. It therefore reduces the growth, by at most half.
+const usualPlainData = 16 << 20
+
 // HeapPace makes the collector's percentage fit the heap: a high one, which saves a
 // small node processor time, would let that of 50,000 definitions grow to a
 // gigabyte, and cost more for fresh memory than it saves. A percentage that the
@@ -44,17 +48,20 @@ func (p HeapPace) Run(ctx context.Context) error {
 		case <-collected:
 		}
 		// The runtime applies the percentage to stacks and global variables too.
-		live := gauge("/gc/heap/live:bytes") + gauge("/gc/scan/stack:bytes") + gauge("/gc/scan/globals:bytes")
-		if next := pacePercent(live, usual); next != now {
+		heap := gauge("/gc/heap/live:bytes")
+		live := heap + gauge("/gc/scan/stack:bytes") + gauge("/gc/scan/globals:bytes")
+		plain := heap - min(heap, gauge("/gc/scan/heap:bytes"))
+		if next := pacePercent(live, plain, usual); next != now {
 			now = next
 			debug.SetGCPercent(next)
 		}
 	}
 }
 
-// pacePercent returns the percentage for a live heap, at most usual.
-func pacePercent(live uint64, usual int) int {
+// pacePercent returns the percentage for a live heap, at most usual. plain is its part without pointers.
+func pacePercent(live, plain uint64, usual int) int {
 	growth := min(max(live, minHeapGrowth), maxHeapGrowth)
+	growth -= min(growth/2, plain-min(plain, usualPlainData))
 	return int(min(uint64(usual), max(50, growth*100/max(live, 1)))) //nolint:gosec // at most usual
 }
 
