@@ -55,14 +55,14 @@ func (a *App) Remote(body remote) func(*cobra.Command, []string) error {
 
 // Connect makes a client of what flags and environment say: --url, else --dir,
 // else SIGNALBOX_URL, else SIGNALBOX_DIR, else the folder that up makes.
-func (a *App) Connect() (*client.Client, error) {
-	return a.ClientOf(func() (Target, error) {
-		t, err := a.Target()
-		if err == nil {
-			a.warnOfIgnoredToken(t)
-		}
-		return t, err
-	})
+func (a *App) Connect() (*client.Client, error) { return a.ClientOf(a.targetWithWarning) }
+
+func (a *App) targetWithWarning() (Target, error) {
+	t, err := a.Target()
+	if err == nil {
+		a.warnOfIgnoredToken(t)
+	}
+	return t, err
 }
 
 // warnOfIgnoredToken warns once if a data directory's token has replaced SIGNALBOX_TOKEN, whose role may be lower.
