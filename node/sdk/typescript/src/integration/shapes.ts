@@ -5,7 +5,7 @@ import type { Item } from "./item";
 const minItems = 100;
 const maxKeys = 64;
 
-/** Keeps the shapes of a run's items, records and results alive. That saves a third of the cost of each such object. */
+/** Keeps the shapes of a run's items, records and results alive. The engine's shapes.go does so only for literals. */
 export class Shapes {
   private retained: object[] | undefined;
 
