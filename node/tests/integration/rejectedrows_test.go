@@ -68,7 +68,16 @@ func rejectRows(s *site, db database) {
 			s.done(int64(27+i), 0, 3)
 			s.hasRows(db, "SELECT count(*), count(DISTINCT sku), (SELECT count(*) FROM checked) FROM behind", fmt.Sprintf("%d,%[1]d,%[1]d", 27+i))
 		}
-		s.exec(db, "DROP TABLE checked, behind") // later tests write in batches
+
+		// That table is in another schema.
+		var other string
+		s.must(db.client.QueryRowContext(s.t.Context(), "SELECT CONCAT(DATABASE(), '_other')").Scan(&other))
+		s.exec(db, "CREATE DATABASE "+other, "TRUNCATE checked", "TRUNCATE behind", "RENAME TABLE behind TO "+other+".behind", "DROP TRIGGER audit",
+			"CREATE TRIGGER audit AFTER INSERT ON checked FOR EACH ROW INSERT INTO "+other+".behind VALUES (NEW.sku, 1)")
+		s.drop("schema.csv", checkedFile(40, 10))
+		s.done(36, 0, 4)
+		s.hasRows(db, "SELECT count(*), count(DISTINCT sku) FROM "+other+".behind", "36,36")
+		s.exec(db, "DROP TABLE checked", "DROP DATABASE "+other) // later tests write in batches
 		return
 	}
 

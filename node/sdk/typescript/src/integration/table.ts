@@ -5,6 +5,7 @@ import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable, isFakeDatabase } from "./node";
 import { checkNoNul, describeValues, detailsOf } from "./refusal";
 import { Statements, type TableColumn, type TableName } from "./statements";
+import { reachesOtherEngine } from "./tableengines";
 import { inKeyOrder, type KeyedTable, keyText, type Plan, type Write } from "./tablekeys";
 import { atomically } from "./transaction";
 import type { Data, RunInfo, Writer } from "./types";
@@ -139,19 +140,6 @@ function mirroringOf(options: TableOptions, mirror: MirrorOptions): Mirroring {
   const others = columns.map(({ name }) => name).filter((name) => !key.includes(name));
   return { ...mirror, id, statements, valuesOf: (row) => keyText(row, others) };
 }
-
-const inSchema = "COALESCE(NULLIF(:schema, ''), DATABASE())";
-
-/** A view or a trigger can write to any table of its schema. */
-const withoutTransactions = `SELECT 1 AS found FROM information_schema.tables t JOIN information_schema.engines e ON e.engine = t.engine
-WHERE t.table_schema = ${inSchema} AND e.transactions <> 'YES' AND (
-  t.table_name = :name
-  OR EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = ${inSchema} AND table_name = :name AND table_type = 'VIEW')
-  OR EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_object_schema = ${inSchema} AND event_object_table = :name)
-) LIMIT 1`;
-
-/** Reports whether a write to a table of MySQL can reach an engine such as MyISAM. */
-const reachesOtherEngine = (tx: SqlExecutor, { schema = "", table }: TableOptions): boolean => tx.one(withoutTransactions, { schema, name: table }) !== null;
 
 function lacksTransactions(options: TableOptions, run: RunInfo): boolean {
   if (isFakeDatabase(options.connection)) return false;
