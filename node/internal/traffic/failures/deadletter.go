@@ -151,12 +151,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 		return errors.Join(err, c.Save(ctx))
 	}
 	if out.Outcome == outcomeDone {
-		if correction != nil {
-			// The new attempt has the only other copy of the original, so wait even for a slow disk.
-			_ = f.log.Flush(ctx)
-		}
-		f.cfg.DeadLetters.NoteResent(c.Letter)
-		err = c.Remove(ctx)
+		err = f.removeResent(ctx, c, correction != nil)
 		f.log.SaveLetterAction(ctx, t.Message, req.action(*out))
 	} else {
 		noteFailedResend(c, r, *out)
@@ -168,6 +163,16 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 	}
 	out.Warning = strings.Join(r.warnings, "; ")
 	return nil
+}
+
+// removeResent removes a dead letter whose resend has succeeded.
+func (f *Manager) removeResent(ctx context.Context, c *deadletter.Claim, corrected bool) error {
+	if corrected {
+		// The new attempt has the only other copy of the original, so wait even for a slow disk.
+		_ = f.log.Flush(ctx)
+	}
+	f.cfg.DeadLetters.NoteResent(c.Letter)
+	return c.Remove(ctx)
 }
 
 // noteFailedResend updates a claimed dead letter, without saving it.

@@ -79,7 +79,8 @@ func (p *partition) run(ctx context.Context) {
 		}
 		interrupted := p.compete(ctx)
 		if interrupted && p.backlogged.Load() {
-			p.m.hints.send(p.queue, p.m.runningPeers()) // see holderActive
+			// Other nodes may be skipping reads of the lease: see holderActive.
+			p.m.hints.send(p.queue, p.m.runningPeers()) //nolint:contextcheck // the hint must outlast a stopped partition
 		}
 		if interrupted && backoff.Sleep(ctx, retryPause) {
 			p.wake(hintedLeaseDelay)
