@@ -2,18 +2,24 @@ package tests_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 
+	"github.com/ncruces/go-sqlite3"
+	"golang.org/x/sync/errgroup"
+
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/odb/sqliteuri"
 )
 
 const billingService = `import { service, ServiceError } from "@signalbox/sdk";
@@ -30,6 +36,8 @@ type acquirer struct {
 	open    atomic.Bool
 	mu      sync.Mutex
 	charges []string
+
+	onCharge func() // may be set before it is opened
 }
 
 func (b *acquirer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -37,6 +45,9 @@ func (b *acquirer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !b.open.Load() || json.NewDecoder(r.Body).Decode(&charge) != nil {
 		w.WriteHeader(http.StatusPaymentRequired)
 		return
+	}
+	if b.onCharge != nil {
+		b.onCharge()
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -156,18 +167,65 @@ func TestDeadLettersAreResentOnceFromAnyNode(t *testing.T) {
 		t.Errorf("trace: %+v, %v", trace, err)
 	}
 	b.open.Store(true)
-	var resends sync.WaitGroup
-	for _, n := range nodes {
-		resends.Go(func() {
-			if _, err := n.API.Resend(t.Context(), client.Resend{Query: &unresolved}); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	resends.Wait()
+	// A busy machine can cause an election. A request then skips its messages, and their leases may last for 30 s.
+	testkit.Succeeds(t, func() error {
+		var resends errgroup.Group
+		for _, n := range nodes {
+			resends.Go(func() error {
+				_, err := n.API.Resend(t.Context(), client.Resend{Query: &unresolved})
+				return err
+			})
+		}
+		if err := resends.Wait(); err != nil || len(b.charged()) < 10 {
+			return errors.Join(fmt.Errorf("charged %v", b.charged()), err)
+		}
+		return nil
+	})
 	awaitListed(t, nodes[2], unresolved, 0)
 	if got := b.charged(); len(got) != 10 || len(slices.Compact(slices.Sorted(slices.Values(got)))) != 10 {
 		t.Errorf("charged %v, want each of 10 orders once", got)
+	}
+}
+
+// execSQLite runs a statement on a database that nodes are using.
+func execSQLite(t *testing.T, path, statement string) {
+	t.Helper()
+	db, err := sqlite3.Open(sqliteuri.Of(path, nil))
+	if err == nil {
+		err = errors.Join(db.BusyTimeout(testkit.Patience), db.Exec(statement), db.Close())
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+func TestResendIsNotRepeatedWhileItsDeadLetterRemains(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	testkit.NoRerun(t)
+	path := filepath.Join(t.TempDir(), "odb.sqlite")
+	nodes := trio(t, map[string]string{"odb": "sqlite:" + path, "network": "bench"})
+	b := startBilling(t, nodes[0], ", messages: {keep: none}")
+	publishOrders(t, nodes[0], 0, 1)
+	unresolved := client.MessageQuery{Unresolved: true}
+	id := awaitListed(t, nodes[0], unresolved, 1)[0].ID
+	b.onCharge = func() {
+		execSQLite(t, path, "CREATE TRIGGER outage BEFORE DELETE ON odb_dead_letter BEGIN SELECT RAISE(FAIL, 'outage'); END")
+	}
+	b.open.Store(true)
+	if first := resendOne(t, nodes[0], client.Resend{IDs: []string{id}}, "done"); !strings.Contains(first.Warning, "still listed") {
+		t.Errorf("the first resend returned %+v", first)
+	}
+	testkit.Succeeds(t, func() error { // the first node holds the lease whenever it retries the removal
+		if again := resendOne(t, nodes[1], client.Resend{IDs: []string{id}, SkipResolved: true}, "skipped"); again.Delivered.IsZero() {
+			return fmt.Errorf("the second resend returned %+v", again)
+		}
+		return nil
+	})
+	execSQLite(t, path, "DROP TRIGGER outage")
+	awaitListed(t, nodes[1], unresolved, 0)
+	if got := b.charged(); len(got) != 1 {
+		t.Errorf("charged %v, want one charge", got)
 	}
 }
 

@@ -64,7 +64,7 @@ type Letter struct {
 	// Delivered is when an identical message succeeded. It may be set with a delay; see [Store.SavedSuccess].
 	Delivered time.Time `json:"delivered,omitzero"`
 
-	Resends []Resend `json:"resends,omitempty"` // the latest ones that had an idempotency key
+	Resends []Resend `json:"resends,omitempty"` // the latest ones
 
 	Record *Record `json:"record,omitempty"` // nil for a whole message
 }
@@ -72,7 +72,8 @@ type Letter struct {
 // Repeatable reports whether the message came from a sender that may also send it again.
 func (l Letter) Repeatable() bool { return l.Transport == "tcp" && l.Record == nil }
 
-// Resend records the result of one request to resend a dead letter. Key is the request's idempotency key.
+// Resend records the result of one request to resend a dead letter. Key is the request's idempotency key,
+// or else the correlation ID of the resend.
 type Resend struct {
 	Key    string     `json:"key"`
 	Result api.Resent `json:"result"`

@@ -2,6 +2,7 @@ package deadletter_test
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -141,5 +142,35 @@ func TestUndecryptableLetterCanBeDiscarded(t *testing.T) {
 	}
 	if counts, err := db.CountDeadLetters(t.Context()); err != nil || len(counts) != 0 {
 		t.Errorf("rows remain: %v, %v", counts, err)
+	}
+}
+
+// interruptedLetters fails the first removals.
+type interruptedLetters struct {
+	odb.DeadLetters
+	failures int
+}
+
+func (l *interruptedLetters) DeleteDeadLetter(ctx context.Context, id string) (bool, error) {
+	if l.failures > 0 {
+		l.failures--
+		return false, errors.New("no leader is reachable")
+	}
+	return l.DeadLetters.DeleteDeadLetter(ctx, id)
+}
+
+func TestRemovalOfAResentMessageOutlastsAnElection(t *testing.T) {
+	_, db := open(t)
+	s := deadletter.New(deadletter.Config{Letters: &interruptedLetters{DeadLetters: db, failures: 2}, Leases: db})
+	key := put(t, s, &connector.Delivery{ID: "1", Body: []byte("a")}, connector.Failure{At: start})
+	claim, err := s.Claim(t.Context(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := claim.RemoveResent(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := sources(t, s, deadletter.Query{}); len(got) != 0 || !s.UnsavedSuccess(key).IsZero() {
+		t.Errorf("%v remains, with a success at %v", got, s.UnsavedSuccess(key))
 	}
 }

@@ -52,13 +52,6 @@ func (t *timesByKey) remove(keys ...string) {
 	}
 }
 
-// NoteResent remembers that the resend of a dead letter has succeeded, in case its sender repeats the message.
-func (s *Store) NoteResent(l Letter) {
-	if l.Repeatable() {
-		s.unsaved.add(l.Key, s.cfg.Now())
-	}
-}
-
 // UnsavedSuccess returns when this node processed the message with a dead letter's key, if it has not stored
 // that yet. Otherwise the time is zero.
 func (s *Store) UnsavedSuccess(key string) time.Time { return s.unsaved.get(key) }

@@ -1,6 +1,7 @@
 package failures
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -141,38 +142,31 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 	r.beforeSend = pause.beforeSend
 	out.CID = r.call.CID
 	out.Error = "the resend was started; signalbox trace " + out.CID + " shows its outcome"
-	if req.Key != "" {
-		if err := saveResend(ctx, c, req.Key, *out); err != nil {
-			return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
-		}
+	key := cmp.Or(req.Key, out.CID)
+	if err := saveResend(ctx, c, key, *out); err != nil {
+		return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
 	}
 	if err := f.cfg.Sender.send(claimed, r, req.Version == versionOriginal, out); err != nil {
-		c.Resends = slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == req.Key })
+		c.Resends = slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == key })
 		return errors.Join(err, c.Save(ctx))
 	}
 	if out.Outcome == outcomeDone {
-		err = f.removeResent(ctx, c, correction != nil)
+		if correction != nil {
+			// The new attempt has the only other copy of the original, so wait even for a slow disk.
+			_ = f.log.Flush(ctx)
+		}
+		err = c.RemoveResent(claimed)
 		f.log.SaveLetterAction(ctx, t.Message, req.action(*out))
 	} else {
 		noteFailedResend(c, r, *out)
 		pause.afterFailure(r.unconfirmed)
-		err = saveResend(ctx, c, req.Key, *out)
+		err = saveResend(ctx, c, key, *out)
 	}
 	if err != nil {
 		r.warnings = append(r.warnings, fmt.Sprintf("its dead letter could not be updated and is still listed: %v", err))
 	}
 	out.Warning = strings.Join(r.warnings, "; ")
 	return nil
-}
-
-// removeResent removes a dead letter whose resend has succeeded.
-func (f *Manager) removeResent(ctx context.Context, c *deadletter.Claim, corrected bool) error {
-	if corrected {
-		// The new attempt has the only other copy of the original, so wait even for a slow disk.
-		_ = f.log.Flush(ctx)
-	}
-	f.cfg.DeadLetters.NoteResent(c.Letter)
-	return c.Remove(ctx)
 }
 
 // noteFailedResend updates a claimed dead letter, without saving it.
@@ -199,13 +193,10 @@ func (f *Manager) checkLetter(ctx context.Context, l deadletter.Letter, req acti
 	return append(repeats, delivered...), err
 }
 
-// saveResend saves a claimed dead letter. If the idempotency key is not empty, it first adds result to
-// the dead letter's recent resends.
-func saveResend(ctx context.Context, c *deadletter.Claim, idempotencyKey string, result api.Resent) error {
-	if idempotencyKey != "" {
-		result.Error = fmt.Sprintf("%.150s", result.Error)
-		c.Resends = append(slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == idempotencyKey }), deadletter.Resend{Key: idempotencyKey, Result: result})
-		c.Resends = c.Resends[max(0, len(c.Resends)-maxResendKeys):]
-	}
+// saveResend adds result to the recent resends of a claimed dead letter, and saves that.
+func saveResend(ctx context.Context, c *deadletter.Claim, key string, result api.Resent) error {
+	result.Error = fmt.Sprintf("%.150s", result.Error)
+	c.Resends = append(slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == key }), deadletter.Resend{Key: key, Result: result})
+	c.Resends = c.Resends[max(0, len(c.Resends)-maxResendKeys):]
 	return c.Save(ctx)
 }

@@ -38,7 +38,8 @@ func (f *Manager) localDelivered(_ context.Context, req deliveredRequest) (deliv
 // deliveredAt returns when the channel processed a message that is identical to l, or zero if that is not known.
 // In that case, doubt is the reason why a success may be missing, if there is one.
 func (f *Manager) deliveredAt(ctx context.Context, l deadletter.Letter) (at time.Time, doubt string, err error) {
-	if !l.Repeatable() || !l.Delivered.IsZero() {
+	mayHaveSucceeded := l.Repeatable() || l.Record == nil && l.HasOpenResend()
+	if !mayHaveSucceeded || !l.Delivered.IsZero() {
 		return l.Delivered, "", nil
 	}
 	peerCtx, cancel := context.WithTimeout(ctx, deliveredPeerTimeout)
