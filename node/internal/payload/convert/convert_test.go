@@ -42,6 +42,33 @@ func TestRejectionHidesContent(t *testing.T) {
 	}
 }
 
+func TestDayBetweenYearAndMonth(t *testing.T) {
+	t.Parallel()
+	const swapped = "… is not in the format yyyy-dd-MM, which has the day before the month"
+	for _, c := range []struct{ name, read, value, want string }{
+		{"toDate", "yyyy-dd-MM", "2027-31-03", "2027-03-31"},
+		{"toDate", "yyyy-dd-MM", "2027-04-03", "2027-03-04"},
+		{"toDate", "yyyy-dd-mm", "2027-04-03", "2027-03-04"},
+		{"toDate", "yyyy-dd-MM", "2027-30-02", "… is not a date in the format yyyy-dd-MM"},
+		{"toDate", "yyyy-dd-MM", "2027-03-31", swapped},
+		{"toDate", "yyyy-dd-MM", "2027-4-3", swapped},
+		{"toDate", "yyyy-dd-MM", "", "2027-01-02"},
+		{"toDate", "yyyy/d/M", "2027/4/3", "2027-03-04"},
+		{"toDate", "yyyy/dd/MM", "2027-04-03", "2027-04-03"},
+		{"toDate", "dd.yyyy.MM", "04.2027.03", "2027-03-04"},
+		{"toDateTime", "yyyy-dd-MM", "2027-04-03T10:30:00+01:00", "2027-03-04T10:30:00+01:00"},
+		{"toDateTime", "yyyy-dd-MM HH:mm", "2027-04-03 10:30:15", "2027-03-04T10:30:15Z"},
+	} {
+		got, err := mustNew(t, `{"name":"`+c.name+`","options":{"default":"2027-01-02","read":"`+c.read+`"}}`)(Arguments{text(c.value)})
+		if errors.As(err, new(Rejection)) {
+			got.Text = err.Error()
+		}
+		if got.Text != c.want {
+			t.Errorf("%q as %s: got %q, %v; want %q", c.value, c.read, got.Text, err, c.want)
+		}
+	}
+}
+
 func TestLongOperandIsRejected(t *testing.T) {
 	t.Parallel()
 	long := text(strings.Repeat("9", maxOperandLength+1))

@@ -30,14 +30,15 @@ var (
 	unixSyntax        = lazyPattern(`^(\d{1,11})(?:\.(\d{1,9}))?$`)
 	unixMilliSyntax   = lazyPattern(`^(\d{1,11})(\d{3})$`)
 
-	clockOfPattern  = lazyPattern(` HH?:mm(:ss)?$`)
-	quotedInPattern = lazyPattern(`'[^']*'`)
+	clockOfPattern    = lazyPattern(` HH?:mm(:ss)?$`)
+	quotedInPattern   = lazyPattern(`'[^']*'`)
+	swappedISOPattern = lazyPattern(`^yyyy-dd?-MM?$`)
 
 	// isoDays reads a day by the rules of a CSV channel.
 	isoDays = sync.OnceValue(func() *shape.Shape { return shape.Of(json.RawMessage(`{"type":["string","null"],"format":"date"}`)) })
 )
 
-// dateReader reads a word in one format. It fails only if that format is invalid.
+// dateReader reads a word in one format. It fails if that format is invalid, or if no other may be tried.
 type dateReader func(word string) (t timestamp, ok bool, err error)
 
 // readerOf returns the reader for the option read.
@@ -58,7 +59,7 @@ func readerOf(pattern string) dateReader {
 	}
 	format, err := shape.ParseDateFormat(day)
 	if err != nil {
-		return unsupported(fault.New(fault.Arguments, `argument "dateFormat" is invalid: %v`, err))
+		return byDayPattern(day)
 	}
 	days := isoDays().In(shape.Notation{Dates: format})
 	return infallible(func(word string) (timestamp, bool) { return readDayAndClock(days, word) })
@@ -71,11 +72,20 @@ func infallible(read func(word string) (timestamp, bool)) dateReader {
 	}
 }
 
-// unsupported fails for each word that could start with a day.
-func unsupported(err error) dateReader {
+// byDayPattern reads a day in an order that a CSV channel lacks, such as yyyy-dd-MM, and an optional time.
+func byDayPattern(pattern string) dateReader {
+	pattern = strings.ReplaceAll(strings.ToLower(pattern), "m", "M")
+	readDate, resemblesISO := byPattern(pattern), swappedISOPattern().MatchString(pattern)
 	return func(word string) (timestamp, bool, error) {
-		if day, _ := splitTimestamp(word); strings.ContainsAny(day, notInDay) {
-			return timestamp{}, false, nil
+		dayText, clock := splitTimestamp(word)
+		date, ok, err := readDate(dayText)
+		if ok {
+			t, ok := withClock(date.day, clock)
+			return t, ok, nil
+		}
+		// Accepting ISO 8601 too would hide that a source's other dates are read with day and month swapped.
+		if _, isISO := readPlain(word); isISO && resemblesISO {
+			err = unconvertiblef("is not in the format %s, which has the day before the month", pattern)
 		}
 		return timestamp{}, false, err
 	}

@@ -87,7 +87,7 @@ func TestRecordedConversions(t *testing.T) {
 		one := recorded[i]
 		for j, got := range outcomes {
 			calls++
-			if got == one.outcomes[j] {
+			if got == one.outcomes[j] || isCorrected(one.outcomes[j], got) {
 				continue
 			}
 			if differences++; differences <= maxDifferences {
@@ -98,6 +98,13 @@ func TestRecordedConversions(t *testing.T) {
 	if differences > 0 || calls == 0 {
 		t.Errorf("%d of %d calls differ from %s", differences, calls, recordedFile)
 	}
+}
+
+// isCorrected reports whether a value in the format yyyy-dd-MM, which failed the release's whole attempt, is now converted
+// or rejected. It had no result to retain. TestDayBetweenYearAndMonth of the package convert pins the new ones.
+func isCorrected(recorded, got string) bool {
+	const failure = `throws ServiceError library.arguments "argument \"dateFormat\" is invalid: \"yyyy-dd-MM\"`
+	return strings.HasPrefix(recorded, failure) && (strings.HasPrefix(got, `"`) || strings.HasPrefix(got, "throws Invalid "))
 }
 
 func (r recording) title() string {
