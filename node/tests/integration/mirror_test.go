@@ -110,6 +110,7 @@ func TestMirror(t *testing.T) {
 			"numbered": mirrorNumberedEntries, "download": mirrorCutDownload, "header": mirrorHeader, "computed-header": mirrorComputedHeader,
 			"queried-header": mirrorQueriedHeader, "stale": mirrorRewritesOnlyIfStale, "excluded": mirrorExcludesUnchanged,
 			"response-header": mirrorHeaderOfResponse, "otherwise-header": mirrorHeaderOtherwise, "retried-header": mirrorRetriedHeader,
+			"overtaken": mirrorOvertakenJob,
 		},
 	} {
 		t.Run(driver, func(t *testing.T) {
@@ -180,6 +181,28 @@ func mirrorQuery(s *site, db database) {
 	m.confirm(*m.awaitTodo(todo.KindRemoval)[0].Removal, integrations.RunDone)
 	m.has("5")
 	m.awaitTodo()
+}
+
+// Between the attempts of a run, another one overwrites one of its rows and removes a second.
+func mirrorOvertakenJob(s *site, db database) {
+	const original = "INSERT INTO mirror_source VALUES (1, 1), (2, 1), (3, 1), (4, 1)"
+	const api = "  - {name: api, connection: api, http: {method: POST}, fields: [{to: json.id, value: sku}]}\norder: listed"
+	s.exec(db, "DROP TABLE IF EXISTS mirror_source", "CREATE TABLE mirror_source (sku integer, qty integer)", original)
+	partner := s.useOrderAPI(map[string]int{"4": http.StatusInternalServerError})
+	deployMirror(s, db, mirrorChannel, "job: {at: '2099-01-01 00:00', retries: 0}\n  query: {connection: db, sql: 'SELECT sku, qty FROM mirror_source'}", "order: listed", api)
+	s.failJob("500")
+	first := s.failedRun()
+
+	s.exec(db, "DELETE FROM mirror_source WHERE sku > 2", "UPDATE mirror_source SET qty = 9 WHERE sku = 1")
+	s.runJob()
+	s.await(integrations.RunDone)
+	s.hasRows(db, allMirrored, "1,9", "2,1")
+
+	s.exec(db, "DELETE FROM mirror_source", original)
+	partner.accept("4")
+	s.resend(first, "")
+	s.hasRows(db, allMirrored, "1,1", "2,1", "3,1", "4,1")
+	s.equal("the requests of both runs", partner, "1 1 2 2 3 4")
 }
 
 func mirrorIncomplete(s *site, db database) {

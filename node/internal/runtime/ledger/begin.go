@@ -53,6 +53,7 @@ type attempt struct {
 	read       time.Time // see [position]
 	overwrites bool      // the integration writes by key
 	watched    bool      // see [watchID]
+	remembers  bool      // the integration has the step changed
 
 	mirror     *mirrorRun // set once it holds the lease
 	notRemoved *integrations.NotRemoved
@@ -140,7 +141,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	if err := l.listOpen(ctx, a, in.Remembers); err != nil {
 		return nil, unavailable(err)
 	}
-	a.CID, a.overwrites = a.origin.CID, in.Overwrites
+	a.CID, a.overwrites, a.remembers = a.origin.CID, in.Overwrites, in.Remembers
 	out := begun{Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true, Background: true}
 	out.Open = len(a.open) > 0
 	l.beginWrites(ctx, a, &out)

@@ -31,7 +31,7 @@ type mirrorRun struct {
 	ends  lineEnds  // of the text that it has read
 }
 
-// mirrorArgs has one of its fields. The SDK's mirror.ts documents them.
+// mirrorArgs has one of its fields. The SDK's mirrorcall.ts documents them.
 type mirrorArgs struct {
 	Start    bool                     `json:"start"`
 	Write    rowCounts                `json:"write"`
@@ -45,7 +45,8 @@ type mirrorArgs struct {
 
 type mirrorStart struct {
 	MayRemove bool `json:"mayRemove"`
-	Counted   bool `json:"counted"` // an earlier attempt has reported the rows before the first write
+	Counted   bool `json:"counted"`   // an earlier attempt has reported the rows before the first write
+	Overtaken bool `json:"overtaken"` // see [mirrorState.hasOvertaken]
 }
 
 // mirror implements integration.mirror.
@@ -108,11 +109,11 @@ func (l *Ledger) withhold(ctx context.Context, a *attempt, why integrations.NotR
 // startMirror waits for the integration's other runs, and decides whether this one may remove rows.
 func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, err error) {
 	if a.claim != nil {
-		return out, nil
+		return out, l.excludeCompleteRuns(ctx, a)
 	}
 	if a.direct || a.file == "" && a.call.Job == nil {
 		l.withhold(ctx, a, integrations.NotRemoved{Reason: integrations.NotRemovedDirect})
-		return out, nil
+		return out, l.excludeCompleteRuns(ctx, a)
 	}
 	run := &mirrorRun{time: a.Time, size: fileSize(a.call)}
 	if run.lease, err = l.holdMirror(ctx, a); err != nil {
@@ -129,6 +130,7 @@ func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, 
 	var reason string
 	err = l.updateMirrorOf(ctx, a, func(s *mirrorState) {
 		reason, out.Counted = l.whyNoRemoval(a, s, listed.Runs), s.Latest.Run == a.ID
+		out.Overtaken = s.hasOvertaken(a)
 	})
 	if err != nil {
 		return out, err
@@ -138,6 +140,16 @@ func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, 
 	}
 	out.MayRemove = reason == ""
 	return out, nil
+}
+
+// excludeCompleteRuns holds the lease for a resent record or a direct call. Otherwise a run could clear
+// [mirrorState.PartialWrite] before that attempt has written, and the step changed would skip the row from then on.
+func (l *Ledger) excludeCompleteRuns(ctx context.Context, a *attempt) error {
+	if !a.remembers {
+		return nil
+	}
+	_, err := l.holdMirror(ctx, a)
+	return err
 }
 
 // whyNoRemoval returns a reason of [integrations.NotRemoved], or "". It assigns a waiting sample to its run.
@@ -222,7 +234,7 @@ func (l *Ledger) noteWrite(ctx context.Context, a *attempt, rows rowCounts) (sta
 		if ended != nil && a.call.Job != nil {
 			s.Repeatable = &question{TableID: ended.TableID, Digest: ended.Digest, Removal: integrations.Removal{ID: ended.ID, Absent: ended.Absent, At: ended.At}}
 		}
-		s.Latest = mirrorInput{Run: a.ID, Time: a.mirror.time, Size: a.mirror.size, Rows: rows}
+		s.Latest = mirrorInput{Run: a.ID, Time: a.mirror.time, Size: a.mirror.size, Rows: rows, Overtaken: s.hasOvertaken(a)}
 		baseline := maps.Clone(rows)
 		for id, earlier := range s.Baseline {
 			if earlier > 0 && earlier < baseline[id] {

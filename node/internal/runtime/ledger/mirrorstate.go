@@ -61,6 +61,15 @@ func (s *mirrorState) staleTables(tables rowCounts) []string {
 	return stale
 }
 
+// hasOvertaken reports whether another run has written since an earlier attempt, whose marks then no longer prove
+// what the tables have.
+func (s *mirrorState) hasOvertaken(a *attempt) bool {
+	if s.Latest.Run == a.ID {
+		return s.Latest.Overtaken
+	}
+	return len(a.earlier) > 0
+}
+
 // mirrorInput is the newest input that has started to write.
 type mirrorInput struct {
 	Run       string    `json:"run"`
@@ -68,6 +77,7 @@ type mirrorInput struct {
 	Size      int64     `json:"size,omitempty"` // of a file
 	Rows      rowCounts `json:"rows"`           // before its first write
 	Confirmed rowCounts `json:"confirmed,omitempty"`
+	Overtaken bool      `json:"overtaken,omitempty"` // another run has written between two of its attempts
 
 	// ConfirmedDigests identifies the rows that Confirmed counts, by the ID of their table.
 	ConfirmedDigests map[string]string `json:"confirmed_digests,omitempty"`

@@ -4,6 +4,7 @@ import { type Comparison, remembers } from "./changed";
 import { Invalid } from "./errors";
 import type { Item } from "./item";
 import { entryOf } from "./meta";
+import type { MirrorCall, Started, Withheld } from "./mirrorcall";
 import { mirrorOperation } from "./node";
 import { select } from "./query";
 import { rewriteRows } from "./rewrite";
@@ -36,25 +37,6 @@ export interface Mirroring extends MirrorOptions {
   /** Returns a text that is equal for rows with equal values outside their keys. */
   valuesOf: (row: Data) => string;
 }
-
-interface Withheld {
-  reason: "empty" | "unreadable_key";
-  line?: number;
-}
-
-/** The calls of integration.mirror, in their order. */
-export type MirrorCall =
-  /** Waits for other runs. Tests and trials return null. */
-  | { start: true }
-  /** Precedes the first write, with the number of rows in each table. Returns the IDs of those that must be rewritten. */
-  | { write: { [id: string]: number } }
-  /** Precedes the last records of a text, and throws if it may be truncated. */
-  | { end: { entry: string; terminated: boolean; table: string; content: string } }
-  | { withhold: Withheld }
-  /** Throws unless the rows may be removed now. */
-  | { check: { id: string; table: string; absent: number; maxRemoved: number; examples: string[]; digest: string }[] }
-  /** `conflicting` has the IDs of the tables in which records disagree about a row. */
-  | { removed: true; conflicting: string[] };
 
 interface Table {
   index: number;
@@ -132,6 +114,7 @@ export class Mirror {
   /** The keys, at the step `changed`, of the unchanged records that a later step excludes. */
   private readonly excluded = new Spool<unknown[][]>();
   private counted: boolean;
+  private readonly overtaken: boolean;
   private withheld: Withheld | undefined;
   private anyRecord = false;
   /** Whether this attempt does not write some record: it is unchanged, or an earlier attempt has delivered it. */
@@ -141,19 +124,20 @@ export class Mirror {
   private replay: Replay | undefined;
   private isolatedCtx!: Ctx;
 
-  private constructor(tables: Table[], laterSteps: Step[], counted: boolean) {
+  private constructor(tables: Table[], laterSteps: Step[], { counted, overtaken }: Started) {
     this.tables = tables;
     this.laterSteps = laterSteps;
     this.counted = counted;
+    this.overtaken = overtaken;
   }
 
   /** Returns undefined if the attempt removes no rows. Call it before the source is read. */
   static start(integration: Integration): Mirror | undefined {
     if (!integration.targets.some(({ writer }) => isMirror(writer))) return undefined;
-    const started = mirrorOperation({ start: true }) as { mayRemove: boolean; counted: boolean } | null;
+    const started = mirrorOperation({ start: true }) as Started | null;
     if (!started?.mayRemove) return undefined;
     const tables = tablesOf(integration);
-    return new Mirror(tables, stepsToReplay(integration, tables), started.counted);
+    return new Mirror(tables, stepsToReplay(integration, tables), started);
   }
 
   /** Call it before the first batch. `run` has the transaction of a job's query. */
@@ -179,6 +163,16 @@ export class Mirror {
     const included = replayed?.excluded.size ? items.filter((item) => !replayed.excluded.has(item)) : items;
     if (included !== items) this.excluded.add([...replayed!.excluded].map((item) => item.changedKey!));
     for (let place = 0; place < this.tables.length; place++) this.observeTable(place, included, replayed);
+  }
+
+  /** Makes the rows that an earlier attempt has written due again, if another run may have changed or removed them. */
+  reopen(items: Item[]): void {
+    if (!this.overtaken) return;
+    const isOther = (name: string): boolean => !this.tables.some(({ target }) => target.name === name);
+    for (const item of items) {
+      if (item.problem || item.listed) continue;
+      if (item.delivered && item.results) item.delivered = item.delivered.filter(isOther);
+    }
   }
 
   /** Notes the outcomes of records that have passed all targets, or were rejected. */

@@ -3,7 +3,7 @@ import { type Blob, ServiceError } from "@signalbox/sdk";
 import type { Compared, Digested, Remembered } from "./changed";
 import type { Problem } from "./item";
 import type { Begun, Ledger } from "./ledger";
-import type { MirrorCall } from "./mirror";
+import type { MirrorCall } from "./mirrorcall";
 import type { ColumnNotation, Mismatch } from "./notation";
 import type { Batch, Data } from "./types";
 

@@ -243,6 +243,7 @@ class Attempt implements ItemDetails {
     this.delivery.restore(items);
     this.outdated?.check(items);
     this.rowWriters?.reopen();
+    this.mirror?.reopen(items);
     if (this.mayOverlap(items) && this.delivery.start(items)) this.overlap.defer(() => { this.pipeline.preservingMeta(() => { this.pass(items); }); });
     else this.pass(items);
   }
