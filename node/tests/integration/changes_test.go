@@ -140,6 +140,7 @@ func changesOfManyBatches(s *site) {
 	partner.fail("B", http.StatusInternalServerError)
 	s.drop("3.csv", spread("A=3", "B=3", "C=3")+"]")
 	s.await(integrations.RunFailed)
+	s.awaitFailedFile("3.csv") // an attempt with progress is repeated
 	s.equal("accepted before a failure", partner.take(), "A=3")
 	partner.fail("", 0)
 	s.drop("4.csv", spread("A=3", "B=2", "C=3")+"]")

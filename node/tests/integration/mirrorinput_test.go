@@ -5,12 +5,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 
-	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/node/wire/todo"
 )
@@ -190,10 +187,7 @@ order: listed`
 		s.drop(file, "sku,line,qty,note\n"+strings.ReplaceAll(lines, " ", "\n")+"\n")
 		if strings.Contains(lines, "fail") {
 			m.failed("500")
-			testkit.Succeeds(s.t, func() error {
-				_, err := os.Stat(filepath.Join(s.in, "failed", file)) // after its last attempt
-				return err
-			})
+			s.awaitFailedFile(file)
 		} else {
 			m.await(integrations.RunDone)
 		}
