@@ -47,10 +47,7 @@ func (w *batchesWorkload) step(_ context.Context, n *node) {
 
 // verify allows only the unfinished batch to repeat.
 func (w *batchesWorkload) verify(t *testing.T, c *cluster, f findings) {
-	var done map[string]int
-	if err := poll(patience, func() (err error) { done, err = w.archived(); return err }); err != nil {
-		f.add("file not processed", "%v", err)
-	}
+	done := w.awaitArchived(f)
 	deliveries := groupBy(w.partner.deliveries(), deliveryKey)
 	effects := map[int64]int{}
 	for _, op := range w.operations() {

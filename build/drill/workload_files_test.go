@@ -58,10 +58,7 @@ func (w *filesWorkload) progress(_ *node, since time.Time) error {
 }
 
 func (w *filesWorkload) verify(t *testing.T, c *cluster, f findings) {
-	var done map[string]int
-	if err := poll(patience, func() (err error) { done, err = w.archived(); return err }); err != nil {
-		f.add("file not processed", "%v", err)
-	}
+	done := w.awaitArchived(f)
 	deliveries := groupBy(w.partner.deliveries(), deliveryKey)
 	effects := map[int64]int{}
 	for _, op := range w.operations() {
@@ -83,6 +80,26 @@ func (w *filesWorkload) verify(t *testing.T, c *cluster, f findings) {
 	}
 	f.checkEffects("file", w.operations(), effects)
 	t.Logf("%d repeated deliveries", len(w.partner.deliveries())-len(deliveries))
+}
+
+// awaitArchived returns the result of [filesWorkload.archived] once it has every confirmed file. A walk
+// misses a file that moves from work to done between the listings of these folders.
+func (w *filesWorkload) awaitArchived(f findings) (done map[string]int) {
+	err := poll(patience, func() (err error) {
+		if done, err = w.archived(); err != nil {
+			return err
+		}
+		for _, op := range only(w.operations(), confirmed) {
+			if done[op.key] == 0 {
+				return fmt.Errorf("%s is not in done", op.key)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		f.add("file not processed", "%v", err)
+	}
+	return done
 }
 
 // archived counts the files below done by name. It returns an error if one is anywhere else.
