@@ -43,8 +43,12 @@ func Join(t testing.TB, name, token string, more ...map[string]string) *Node {
 	for _, m := range more {
 		maps.Copy(values, m)
 	}
-	if _, err := joining.Join(t.Context(), joining.Config{Dir: dir, Values: values, Token: token}); err != nil {
-		t.Fatalf("join: %v", err)
-	}
+	testkit.Succeeds(t, func() error {
+		_, err := joining.Join(t.Context(), joining.Config{Dir: dir, Values: values, Token: token})
+		if err != nil && !isODBOutage(err) {
+			t.Fatalf("join: %v", err)
+		}
+		return err
+	})
 	return Start(t, Options{Dir: dir})
 }

@@ -53,7 +53,7 @@ type Node struct {
 	*node.Node
 	node.Info
 	T    testing.TB
-	API  *client.Client // as the first administrator
+	API  *client.Client // as the first administrator; on a replicated ODB, it retries during elections
 	stop context.CancelFunc
 	done chan error
 }
@@ -123,7 +123,7 @@ func open(t testing.TB, o Options) (*Node, error) {
 		}
 		n.Token = strings.TrimSpace(string(text))
 	}
-	n.API = NewClient(t, n.Control, n.CA, n.Token)
+	n.API = newClient(t, n.Control, n.CA, n.Token, n.electionClient(t, cfg.ODB))
 	return n, nil
 }
 
@@ -149,13 +149,24 @@ func (n *Node) Ended(most time.Duration) error {
 // NewClient returns an admin client for a control address.
 func NewClient(t testing.TB, url, caFile, token string) *client.Client {
 	t.Helper()
+	return newClient(t, url, caFile, token, nil)
+}
+
+func readCAs(t testing.TB, caFile string) *x509.CertPool {
+	t.Helper()
 	pem, err := os.ReadFile(caFile)
 	if err != nil {
 		t.Fatal(err)
 	}
 	pool := x509.NewCertPool()
 	pool.AppendCertsFromPEM(pem)
-	c, err := client.New(client.Config{URLs: []string{url}, Token: token, CAs: pool, UserAgent: "signalbox-test/1"})
+	return pool
+}
+
+// newClient is [NewClient] with an HTTP client, which may be nil.
+func newClient(t testing.TB, url, caFile, token string, via *http.Client) *client.Client {
+	t.Helper()
+	c, err := client.New(client.Config{URLs: []string{url}, Token: token, CAs: readCAs(t, caFile), HTTP: via, UserAgent: "signalbox-test/1"})
 	if err != nil {
 		t.Fatal(err)
 	}

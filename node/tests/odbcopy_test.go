@@ -73,16 +73,19 @@ func makeBusy(t *testing.T, n *nodetest.Node, prefix string) *busy {
 }
 
 // applyDespiteStalls retries a change that waited for the ODB in vain, as it can on a slow
-// machine. A change that is rejected without waiting is still an error.
+// machine. A change that is rejected without ever waiting is still an error.
 func applyDespiteStalls(t *testing.T, n *nodetest.Node, yaml string) error {
 	t.Helper()
+	stalled := false // the node then rejects changes at once until it has found the ODB again
 	for deadline := time.Now().Add(testkit.Patience); ; {
 		began := time.Now()
 		_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "a.yaml", Text: yaml}}})
 		p, _ := errors.AsType[*client.Problem](err)
-		if p == nil || p.Status != http.StatusServiceUnavailable || time.Since(began) < time.Second || time.Now().After(deadline) {
+		stalled = stalled || time.Since(began) >= time.Second
+		if p == nil || p.Status != http.StatusServiceUnavailable || !stalled || time.Now().After(deadline) {
 			return err
 		}
+		<-time.After(100 * time.Millisecond) // the client's backoff
 	}
 }
 

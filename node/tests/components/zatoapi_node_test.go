@@ -15,6 +15,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
@@ -348,6 +349,21 @@ func TestPushInTheFormatOfVersion3(t *testing.T) {
 	}
 }
 
+// postDespiteStalls retries a request that failed during an election, which a busy machine can cause. A failure
+// is final unless the node has waited for a leader or knows that it has none.
+func (s site) postDespiteStalls(user, path, body string) (a nodetest.Answer) {
+	s.T.Helper()
+	const leaderWait = 5 * time.Second
+	stalled := false
+	testkit.Eventually(s.T, "the ODB has a leader", func() bool {
+		began, away := time.Now(), s.Health().ODBAway
+		a = s.Do("POST", path, body, login(user)...)
+		stalled = stalled || away || time.Since(began) >= leaderWait
+		return a.Status < http.StatusInternalServerError || !stalled
+	})
+	return a
+}
+
 // Subscriptions apply on all nodes at once and survive a restart, and concurrent pulls return each message once.
 func TestReplicatedNodes(t *testing.T) {
 	testkit.NoRerun(t)
@@ -372,7 +388,7 @@ func TestReplicatedNodes(t *testing.T) {
 	var wg sync.WaitGroup
 	for i, n := range nodes {
 		wg.Go(func() {
-			if a := n.Do("POST", fmt.Sprint("/pubsub/subscribe/topic/orders.t", i), "", login("bob")...); a.Status != 200 {
+			if a := n.postDespiteStalls("bob", fmt.Sprint("/pubsub/subscribe/topic/orders.t", i), ""); a.Status != 200 {
 				t.Errorf("a concurrent subscription got %+v", a)
 			}
 		})
@@ -381,7 +397,10 @@ func TestReplicatedNodes(t *testing.T) {
 	var want []string
 	for i := range 30 {
 		want = append(want, fmt.Sprint(10+i))
-		nodes[i/10].publish(fmt.Sprint("orders.t", i%3), want[i])
+		a := nodes[i/10].postDespiteStalls("ann", fmt.Sprint("/pubsub/topic/orders.t", i%3), `{"data":`+want[i]+`}`)
+		if a.Status != 200 || !strings.Contains(a.Body, `"is_ok":true`) {
+			t.Fatalf("a publication got %+v", a)
+		}
 	}
 	if err := nodes[1].Stop(); err != nil {
 		t.Fatal(err)
@@ -393,7 +412,7 @@ func TestReplicatedNodes(t *testing.T) {
 		wg.Go(func() {
 			for more := true; more; {
 				var p page
-				a := n.Do("POST", getPath, `{"max_messages":2}`, login("bob")...)
+				a := n.postDespiteStalls("bob", getPath, `{"max_messages":2}`)
 				if err := json.Unmarshal([]byte(a.Body), &p); err != nil || a.Status != 200 {
 					t.Errorf("a concurrent pull got %+v", a)
 				}
