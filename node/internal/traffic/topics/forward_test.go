@@ -29,6 +29,7 @@ func contend(nodes ...*clusterNode) {
 	}
 	for _, n := range nodes {
 		n.awaitPolls()
+		n.FreezeContention()
 		n.transactions.Store(0)
 	}
 }

@@ -57,6 +57,7 @@ func TestStandbyDoesNotReadTheLeaseOfAnActiveHolder(t *testing.T) {
 		name, _, _ := waiting.(connector.Elector).Standby()
 		return name == "holder"
 	})
+	standby.awaitPolls() // so that the source has seen the progress
 	before := standby.leaseReads.Load()
 	for range 15 { // longer than the interval of reads
 		standby.awaitPolls()
