@@ -18,8 +18,9 @@ import (
 	"signalbox.internal/odb"
 )
 
+// labelCode is a format whose argument is the timeout of label.print.
 const labelCode = `import { service, ServiceError, workflow } from "@signalbox/sdk";
-export const print = service({ name: "label.print", timeout: "3s", handle(ctx, id) {
+export const print = service({ name: "label.print", timeout: %q, handle(ctx, id) {
   ctx.conn.http("carrier").post("/print/" + id, { json: 1 });
   ctx.conn.http("carrier").get("/read/" + id);
 } });
@@ -40,7 +41,7 @@ export const labels = workflow({ name: "labels", id: (o) => o.id, concurrency: 3
   if (o.to) w.step("print", "label.computed", o, { attempts: 1 });
   else if (!o.skip) w.step("print", "label.print", o.id, { attempts: 1 });
 } });
-export const start = service({ name: "label.start", handle(ctx, n: number) { for (let i = 0; i < n; i++) ctx.invoke("labels", { id: "r" + i }); } });`
+export const start = service({ name: "label.start", timeout: "5m", handle(ctx, n: number) { for (let i = 0; i < n; i++) ctx.invoke("labels", { id: "r" + i }); } });`
 
 // carrier is a node with the workflow "labels", and the partner behind its connections.
 type carrier struct {
@@ -52,7 +53,7 @@ type carrier struct {
 	accepted []string
 }
 
-func newCarrier(t *testing.T, settings string) *carrier {
+func newCarrier(t *testing.T, settings, printTimeout string) *carrier {
 	testkit.Needs(t, testkit.Integration)
 	testkit.NoRerun(t)
 	t.Parallel()
@@ -60,7 +61,7 @@ func newCarrier(t *testing.T, settings string) *carrier {
 	c.url = kittest.Serve(t, c)
 	c.connect("stock", "")
 	c.connect("carrier", settings)
-	c.Deploy("label", labelCode)
+	c.Deploy("label", fmt.Sprintf(labelCode, printTimeout))
 	return c
 }
 
@@ -132,7 +133,7 @@ func (c *carrier) awaitLabels(want int) {
 // Started at once, the steps would reserve all slots within their timeout for their first requests.
 func TestStepsShareARateLimit(t *testing.T) {
 	const runs = 40
-	c := newCarrier(t, "rate_limit: {requests: 10}")
+	c := newCarrier(t, "rate_limit: {requests: 10}", "3s")
 	token := c.JoinToken(client.CreateJoinToken{Uses: 2}).Token
 	kittest.AwaitMembers(t, c.Node, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token))
 	c.invoke("label.start", fmt.Sprint(runs))
@@ -146,8 +147,8 @@ func TestStepsShareARateLimit(t *testing.T) {
 }
 
 func TestStepsWaitForAThrottledPartner(t *testing.T) {
-	const backlog = 150 // more than wait in memory
-	c := newCarrier(t, "wait_throttled: true")
+	const backlog = 150                              // more than wait in memory
+	c := newCarrier(t, "wait_throttled: true", "5m") // shorter than the hold
 	c.throttles.Store(true)
 	c.invoke("labels", `{"id":"first","to":"carrier"}`)
 	c.awaitWaiting("first", "label.computed", 1) // although its service reported a rejection

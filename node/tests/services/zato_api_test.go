@@ -141,7 +141,9 @@ outgoing_kafka: [{name: Events, address: %[6]q, topic: events}]
 channel_kafka: [{name: consumer, address: %[6]q, topic: events, group_id: zato, service: servers.consumer}]
 `, mailbox.Port, mailbox.Password, directory.Port, directory.User, directory.Password, kafka.ListenAddrs()[0])), 0)
 	s.run("set channel consumer kafka.from=oldest", 0)
-	s.Apply(fmt.Sprintf("kind: outgoing\nname: Partner\nspec: {type: sftp, host: 127.0.0.1, port: %d, username: %s, allow: [127.0.0.0/8], sftp: {folder: %q, private_key: %q, host_key: %q}}",
+	s.run("set service servers.sftp timeout=10m", 0) // it transfers 9 MiB four times
+	s.run("set channel sftp timeout=10m", 0)
+	s.Apply(fmt.Sprintf("kind: outgoing\nname: Partner\nspec: {type: sftp, timeout: 5m, host: 127.0.0.1, port: %d, username: %s, allow: [127.0.0.0/8], sftp: {folder: %q, private_key: %q, host_key: %q}}",
 		ssh.Port, ssh.User, ssh.Root, ssh.Key, ssh.Fingerprints["ed25519"]))
 	for _, name := range []string{"sftp", "imap", "ldap"} {
 		s.want("POST", "/"+name, fmt.Sprintf(`{"root":%q}`, ssh.Root), 200, "ok")

@@ -26,6 +26,9 @@ const (
 	dataDir    = top + `\nöde`
 )
 
+// commandTimeout limits a command, and the start of a node. Both are slow in Wine on a busy machine.
+const commandTimeout = 5 * time.Minute
+
 // host is a Windows installation of its own, with the binary under test.
 type host struct {
 	*testing.T
@@ -116,7 +119,7 @@ func (h *host) command(ctx context.Context, args ...string) *exec.Cmd {
 
 // run returns a Windows program's output, and an error unless it has the exit code and the text.
 func (h *host) run(code int, text string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(h.Context(), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(h.Context(), commandTimeout)
 	defer cancel()
 	cmd := h.command(ctx, args...)
 	out, err := cmd.CombinedOutput()
@@ -217,12 +220,15 @@ func (h *host) startUntil(ready string, args ...string) process {
 			h.Logf("%q:\n%s", args, &output)
 		}
 	})
-	testkit.Eventually(h, "the node is ready", func() bool {
-		if len(p.exited) > 0 {
-			h.Fatalf("the node exited: %v", <-p.exited)
+	for late := time.After(commandTimeout); !strings.Contains(output.String(), ready); {
+		select {
+		case err := <-p.exited:
+			h.Fatalf("the node exited: %v", err)
+		case <-late:
+			h.Fatalf("the node is not ready after %s", commandTimeout)
+		case <-time.After(50 * time.Millisecond): // the polling interval
 		}
-		return strings.Contains(output.String(), ready)
-	})
+	}
 	return p
 }
 

@@ -99,8 +99,9 @@ func (h *host) runsReadmeExample() {
 	h.check(h.request(`"stored":30`, "/demo/rates", "application/xml", h.read(dataDir+`\samples\ecb-rates.xml`)))
 	h.check(h.request(`"result":"36.79"`, "/demo/convert?from=USD&to=PLN&amount=10", "", ""))
 	h.signalbox("new", top+`\hello`)
-	h.expect(0, "2 passed", "test", top+`\hello`)
+	h.expect(0, "2 passed", "test", "--timeout", "30s", top+`\hello`)
 	h.signalbox("deploy", top+`\hello`)
+	h.signalbox("set", "service", "hello.hello", "timeout=1m") // the template allows 2 s
 	h.expect(0, "Hello, Ada!", "invoke", "hello.hello", "-d", `{"name":"Ada"}`)
 }
 

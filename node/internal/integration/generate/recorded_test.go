@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/rogpeppe/go-internal/txtar"
 
@@ -157,7 +158,7 @@ func runRecorded(t *testing.T, engine *quickjs.Engine, path string) sections {
 
 	name := generate.ServiceName(m)
 	registry := deployGenerated(t, engine, name, generated.Files)
-	invoker := service.NewInvoker(service.Config{Registry: registry, Host: host, Log: slog.New(slog.DiscardHandler)})
+	invoker := service.NewInvoker(service.Config{Registry: registry, Host: host, Log: slog.New(slog.DiscardHandler), Timeout: time.Hour})
 	counts, err := invoker.Invoke(t.Context(), &service.Call{Service: name, Input: seededInput(m.Source.Format), Message: &service.Message{ID: "m"}})
 	must(t, err)
 	r.add("counts", string(counts))
