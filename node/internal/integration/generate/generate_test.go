@@ -130,6 +130,7 @@ func TestProblems(t *testing.T) {
 		{"source: {channel: {transport: imap, connection: c}, format: bytes, entries: '*'}\ntargets: [{name: t, connection: d, file: {name: a, format: bytes}}]", "source.entries inapplicable"},
 		{"source: {channel: {transport: file, connection: c, file: {subfolders: 1}}, format: bytes}\ntargets: [{name: t, connection: c, file: {name: a, format: bytes}}]", "targets.0.connection target_in_source"},
 		{target + "source: {job: {interval: 1h}, charset: klingon}", "source.charset invalid"},
+		{target + "source: {job: {interval: 1h}, query: {connection: db, sql: SELECT 1}, date_format: yyyy-dd-MM}", "source.date_format invalid"},
 		{target + "source: {job: {interval: 1h, timeout: 25h}}", "source.job.timeout limit"},
 		{target + "source: {job: {interval: 1h}, sheet: a}", "source.sheet inapplicable warning"},
 		{step("{filter: {expression: 'a); (b'}}"), "steps.0.filter.expression expression"},

@@ -37,7 +37,7 @@ func (g *generator) checkReading() {
 	forFormats(g, "skip_last", &s.SkipLast, "csv, xlsx, fixed, lines, jsonl")
 	s.Decimal = g.choice("source.decimal", s.Decimal, "point, comma")
 	s.Zone = g.timeZone("source.zone", s.Zone)
-	if !g.checkNotation("source.date_format", "date", s.DateFormat) {
+	if !g.checkDateFormat(*s) {
 		s.DateFormat = ""
 	}
 	if s.Format == "fixed" {
@@ -54,6 +54,16 @@ func (g *generator) checkReading() {
 		g.oneOf("source", "query, request", true, s.Request != nil)
 	}
 	g.checkFiles()
+}
+
+// checkDateFormat rejects a format that would swap the day and month of the dates that the source supplies in ISO 8601.
+func (g *generator) checkDateFormat(s model.Source) bool {
+	hasISODates := s.Format == "xlsx" || s.Query != nil
+	if hasISODates && strings.HasPrefix(s.DateFormat, "yyyy-d") {
+		g.fail("source.date_format", "invalid", "reason", "would swap the day and month of date cells and date columns; set it as read of the text fields instead")
+		return false
+	}
+	return g.checkNotation("source.date_format", "date", s.DateFormat)
 }
 
 func (g *generator) checkPositions(s model.Source) {
