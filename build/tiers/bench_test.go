@@ -5,9 +5,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 func TestBenchmarksRunOnce(t *testing.T) {
+	testkit.Sequential(t)
 	suites, err := bench(os.DirFS("../.."))
 	if err != nil {
 		t.Fatal(err)

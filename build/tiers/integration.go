@@ -10,8 +10,11 @@ import (
 // several times slower, so only raceFlows run under it.
 var endToEnd = []string{
 	"./node/cli", "./node/tests", "./node/tests/integration", "./node/tests/operations", "./node/tests/protocols",
-	"./node/tests/reference", "./node/tests/services", "./node/tests/windows", "./node/nodetest", "./build/drill", "./build/released",
+	"./node/tests/reference", "./node/tests/services", "./node/tests/windows", "./node/nodetest", drillPackage, "./build/released",
 }
+
+// drillPackage runs alone. Its clusters occupy all cores, and stall the nodes of other tests for seconds.
+const drillPackage = "./build/drill"
 
 // componentNodeTests has the whole-node tests of components. It runs under the race detector as one of
 // the sources, because it also has the conformance tests of some.
@@ -44,7 +47,11 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 			slow = append(slow, p)
 		}
 	}
+	slow, drill := slow.split([]string{drillPackage})
+	alone := goSuite("drill", with(only(drill.tests()...)), drillPackage)
+	alone.exclusive = true
 	suites := []suite{
+		alone,
 		raceSuite("components", with(packagesAtOnce(0), "-short"), slowestFirst(components)),
 		goSuite("end to end", with(packagesAtOnce(1), only(slow.tests()...)), slowestFirst(slow.packages())...),
 		browser(),

@@ -7,9 +7,12 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"signalbox.internal/build/testkit"
 )
 
 func TestRaceFlowsExist(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	for _, flow := range raceFlows {
 		found, err := findTests(os.DirFS("../../"+flow.dir), "t") // every test uses its argument
@@ -43,6 +46,17 @@ func TestEndToEndOmitsWhatRanElsewhere(t *testing.T) {
 	}
 	if _, err := matching(suites, "other"); err == nil || !strings.Contains(err.Error(), "end to end") {
 		t.Errorf("a pattern without a match gives %v, want the list of suites", err)
+	}
+}
+
+func TestDrillRunsAlone(t *testing.T) {
+	t.Parallel()
+	suites, err := integration(tree(map[string]string{
+		"build/drill/a_test.go": "package p; func TestDrill() { testkit.Needs(t, testkit.Integration) }",
+	}), nil)
+	suites = slices.DeleteFunc(suites, func(s suite) bool { return !slices.Contains(s.command, drillPackage) })
+	if err != nil || len(suites) != 1 || !suites[0].exclusive || !slices.Contains(suites[0].command, only("TestDrill")) {
+		t.Errorf("got %v, %v; want one exclusive suite with TestDrill", suites, err)
 	}
 }
 
@@ -93,6 +107,7 @@ func TestChaosRacesOnlyWhatIntegrationSkips(t *testing.T) {
 
 // A package that is in neither group would miss the race detector in every tier.
 func TestWholeNodePackagesAreListed(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	root := os.DirFS("../..")
 	packages, err := readTraits(root)

@@ -44,7 +44,7 @@ var race = []string{
 }
 
 // slowest are started first, so that no core idles at the end.
-var slowest = []string{"./node/cli", "./node/tests", "./odb/sqldb", "./odb/replica", "./node/nodetest", "./build/drill", componentNodeTests}
+var slowest = []string{"./node/cli", "./node/tests", "./odb/sqldb", "./odb/replica", "./node/nodetest", drillPackage, componentNodeTests}
 
 // plan returns the suites of a tier. With goCache, the unit tier uses Go's test cache.
 func plan(tier testkit.Tier, seed string, goCache bool) ([]suite, error) {

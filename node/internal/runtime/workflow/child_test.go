@@ -193,6 +193,7 @@ func (b branch) checkEffects(t *testing.T, state odb.WorkflowState, effects []st
 }
 
 func TestCostOfChildrenIsLinear(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	fan := func(name string, n int, child func(name string) branch) branch {

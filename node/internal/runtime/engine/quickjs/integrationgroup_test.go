@@ -22,6 +22,7 @@ export const files = service({ name: "files", handle: (ctx, input) => run(ctx, i
 }) });`
 
 func TestIntegrationDeliversLargeGroupOnce(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	w := newWorld(t)
