@@ -15,7 +15,7 @@ const (
 )
 
 // The free capacity that a queue must have for forwarding. It covers what can be published between a poll and
-// the repetition of a batch, whose outcome is unknown if it finds the queue full.
+// the repetition of a batch, which ignores the queue's limits.
 const (
 	forwardingHeadroomMessages = 20_000
 	forwardingHeadroomBytes    = 64 << 20

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -331,23 +332,6 @@ func TestLateResponseDecides(t *testing.T) {
 	}
 }
 
-// The receipt can be that of the origin's own unconfirmed attempt, while the writer can still store the message.
-func TestFullQueueAfterUnconfirmedRepetition(t *testing.T) {
-	t.Parallel()
-	c := channel(t, "a", `"name":"orders"`)
-	origin, writer := forwarding(t, topics.Config{}, c)
-	writer.freeze()
-	origin.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) {
-		if origin.transactions.Load() == 1 {
-			return nil, io.ErrUnexpectedEOF
-		}
-		return []odb.Enqueued{{Full: c.ID}, {Duplicate: true}}, nil
-	})
-	if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "1"}); codeOf(err) != topics.CodeOutcomeUnknown {
-		t.Errorf("got %v, want %s", err, topics.CodeOutcomeUnknown)
-	}
-}
-
 func TestLostReplyRetainsTheOutcome(t *testing.T) {
 	t.Parallel()
 	c := channel(t, "a", `"name":"orders"`)
@@ -403,16 +387,70 @@ func TestExpiredBatchIsDeclined(t *testing.T) {
 	}
 }
 
-// The publisher must not be told that a message was not stored if the writer can still store it.
+// enqueueIntoFull is the ODB's Enqueue if the message "first" fills every queue that has a limit.
+func (n *clusterNode) enqueueIntoFull(publications []odb.Publication) ([]odb.Enqueued, error) {
+	publications = slices.Clone(publications)
+	for i := range publications {
+		p := &publications[i]
+		p.Queues = slices.Clone(p.Queues)
+		for j, limit := range p.Queues {
+			p.Queues[j].MaxMessages, p.Queues[j].MaxBytes = min(limit.MaxMessages, 1), min(limit.MaxBytes, 1)
+		}
+	}
+	return n.db.Enqueue(n.t.Context(), publications)
+}
+
+// The writer can still store the message, so "not stored" could be wrong.
 func TestFullQueueDuringRepetition(t *testing.T) {
 	t.Parallel()
 	c := channel(t, "a", `"name":"orders"`)
 	origin, writer := forwarding(t, topics.Config{}, c)
 	thaw := writer.freeze()
-	origin.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) { return []odb.Enqueued{{Full: c.ID}, {}}, nil })
-	if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "1"}); codeOf(err) != topics.CodeOutcomeUnknown {
-		t.Errorf("got %v, want %s", err, topics.CodeOutcomeUnknown)
-	}
+	origin.onEnqueue(origin.enqueueIntoFull)
+	origin.wantPublished("1", false)
 	thaw()
+	if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "2"}); codeOf(err) != topics.CodeFull {
+		t.Errorf("the next message got %v, want %s", err, topics.CodeFull)
+	}
 	origin.wantQueue(c, "first", "1")
+}
+
+// The writer's late response says that the queue is full. That is final unless a repetition may still commit.
+func TestFullQueueInLateResponse(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		originErr error
+		code      string
+		queue     []string
+	}{
+		"failed repetition":      {errAway, topics.CodeFull, []string{"first"}},
+		"unconfirmed repetition": {io.ErrUnexpectedEOF, "", []string{"first", "1"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := channel(t, "a", `"name":"orders"`)
+			origin, writer := forwarding(t, topics.Config{ForwardWait: 50 * time.Millisecond}, c)
+			repeating, started := context.WithCancel(t.Context())
+			defer started()
+			responded, respond := context.WithCancel(t.Context())
+			defer respond()
+			writer.onEnqueue(func(p []odb.Publication) ([]odb.Enqueued, error) {
+				<-repeating.Done()
+				defer respond()
+				return writer.enqueueIntoFull(p)
+			})
+			origin.onEnqueue(func(p []odb.Publication) ([]odb.Enqueued, error) {
+				if tc.code == "" && responded.Err() != nil { // the ODB is available again
+					return origin.enqueueIntoFull(p)
+				}
+				started()
+				return nil, tc.originErr
+			})
+			out, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "1"})
+			if codeOf(err) != tc.code || out.Duplicate {
+				t.Errorf("got %+v, %v; want the code %q", out, err, tc.code)
+			}
+			origin.wantQueue(c, tc.queue...)
+		})
+	}
 }

@@ -2,7 +2,6 @@ package topics
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -16,10 +15,10 @@ import (
 func (f *forwarder) repeat(batch forwardedBatch, requests []*writeRequest, late <-chan writerResponse) {
 	unconfirmed := 1 // transactions that may have committed, or may still commit
 	for {
-		again := &writeRequest{publications: batch.Publications}
+		again := &writeRequest{publications: withoutLimits(batch.Publications)}
 		f.m.storeLocally([]*writeRequest{again})
 		if again.err == nil {
-			f.conclude(batch, requests, again.outcomes, unconfirmed)
+			f.conclude(batch, requests, again.outcomes)
 			return
 		}
 		if service.AsError(again.err).Code == CodeOutcomeUnknown {
@@ -30,8 +29,9 @@ func (f *forwarder) repeat(batch forwardedBatch, requests []*writeRequest, late 
 			if response.Result != resultUnknown {
 				unconfirmed--
 			}
-			if response.Result == resultCommitted {
-				f.conclude(batch, requests, response.Outcomes, unconfirmed)
+			mayStoreMore := unconfirmed > 0 && slices.ContainsFunc(response.Outcomes, isFull)
+			if response.Result == resultCommitted && !mayStoreMore {
+				f.conclude(batch, requests, response.Outcomes)
 				return
 			}
 		case <-time.After(retryPause):
@@ -47,18 +47,26 @@ func (f *forwarder) repeat(batch forwardedBatch, requests []*writeRequest, late 
 	}
 }
 
-// conclude sets the results of a repeated batch from the outcomes of one transaction. unconfirmed is the number
-// of its other transactions whose result is not known.
-func (f *forwarder) conclude(batch forwardedBatch, requests []*writeRequest, outcomes []odb.Enqueued, unconfirmed int) {
+// withoutLimits returns publications that a full queue accepts. A repetition must not reject a message, because
+// an unconfirmed transaction could still store it.
+func withoutLimits(publications []odb.Publication) []odb.Publication {
+	unlimited := slices.Clone(publications)
+	for i, p := range publications {
+		unlimited[i].Queues = make([]odb.QueueLimit, len(p.Queues))
+		for j, limit := range p.Queues {
+			unlimited[i].Queues[j].Queue = limit.Queue
+		}
+	}
+	return unlimited
+}
+
+func isFull(outcome odb.Enqueued) bool { return outcome.Full != "" }
+
+// conclude sets the results of a repeated batch from the outcomes of one transaction.
+func (f *forwarder) conclude(batch forwardedBatch, requests []*writeRequest, outcomes []odb.Enqueued) {
 	setOutcomes(requests, outcomes)
 	if receipt := outcomes[len(requests)]; receipt.Duplicate {
-		unconfirmed-- // one of them has committed
 		f.restoreOutcomes(batch, requests)
-	}
-	for _, r := range requests {
-		if unconfirmed > 0 && r.outcomes[0].Full != "" {
-			r.err = outcomeUnknownError(errors.New("the backlog is full, but an earlier attempt may still store the message"))
-		}
 	}
 }
 
