@@ -1,11 +1,13 @@
 package integration_test
 
 import (
+	"database/sql"
 	"fmt"
 	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
 )
 
 // checkedFile returns rows whose qty is negative for every nth, if n is not 0.
@@ -77,6 +79,15 @@ func rejectRows(s *site, db database) {
 		s.drop("schema.csv", checkedFile(40, 10))
 		s.done(36, 0, 4)
 		s.hasRows(db, "SELECT count(*), count(DISTINCT sku) FROM "+other+".behind", "36,36")
+
+		// The trigger's definition does not name that schema.
+		s.exec(db, "TRUNCATE checked", "TRUNCATE "+other+".behind", "DROP TRIGGER audit",
+			"CREATE PROCEDURE note(n integer) INSERT INTO "+other+".behind VALUES (n, 1)",
+			"CREATE TRIGGER audit AFTER INSERT ON checked FOR EACH ROW CALL note(NEW.sku)")
+		s.drop("procedure.csv", checkedFile(50, 10))
+		s.done(45, 0, 5)
+		s.hasRows(db, "SELECT count(*), count(DISTINCT sku) FROM "+other+".behind", "45,45")
+		rejectRowsAsLimitedUser(s, db, other)
 		s.exec(db, "DROP TABLE checked", "DROP DATABASE "+other) // later tests write in batches
 		return
 	}
@@ -88,6 +99,79 @@ func rejectRows(s *site, db database) {
 	s.done(31, 0, 2)
 	s.rejected(33, "qty")
 	s.hasRows(db, "SELECT count(*) FROM checked WHERE sku = qty", "31")
+}
+
+// rejectRowsAsLimitedUser writes through a trigger to a table in the schema other, which the user cannot see.
+func rejectRowsAsLimitedUser(s *site, db database, other string) {
+	s.exec(db, "TRUNCATE checked", "TRUNCATE "+other+".behind", "DROP TRIGGER audit",
+		"CREATE TRIGGER audit AFTER INSERT ON checked FOR EACH ROW INSERT INTO "+other+".behind VALUES (NEW.sku, 1)")
+	root, err := sql.Open("mysql", fmt.Sprintf("root@tcp(127.0.0.1:%d)/", db.server.Port))
+	s.must(err)
+	s.t.Cleanup(func() { _ = root.Close() })
+	s.exec(database{client: root}, "CREATE USER limited IDENTIFIED BY 'secret'", "GRANT ALL ON "+db.server.Database+".* TO limited")
+	s.sub("limited user", func(s *site) {
+		s.connect("limiteddb", "type: sql, driver: mysql, host: 127.0.0.1, port: %d, username: limited, password: secret, database: %s", db.server.Port, db.server.Database)
+		s.deploy("mirror", "name: mirror", "name: limited", "connection: db", "connection: limiteddb", "mirrored", "checked", "sqlite", db.driver,
+			"mode: mirror, key: [sku]", "mode: insert")
+		s.drop("1.csv", checkedFile(20, 10))
+		s.done(18, 0, 2)
+		s.hasRows(db, "SELECT count(*), count(DISTINCT sku) FROM "+other+".behind", "18,18")
+	})
+}
+
+// guardRemainingRows resends records whose first rows a rollback has left in tables without transactions.
+func guardRemainingRows(s *site, db database) {
+	s.exec(db, "CREATE TABLE heads (id text, currency text CHECK (currency <> 'XXX')) ENGINE = MyISAM",
+		"CREATE TABLE details (invoice text, sku text, qty integer, CONSTRAINT small CHECK (qty < 9)) ENGINE = Aria")
+	defer s.exec(db, "DROP TABLE heads, details") // other tests write in batches
+	deploy := func(header string) {
+		s.deploy("invoices", "name: invoices", "name: remaining", "postgres", db.driver, "name: header", "name: "+header,
+			"invoices, mode: upsert, key: [id]", "heads, mode: insert", "items, mode: replace, key: [invoice]", "details, mode: insert")
+	}
+	const rows = "SELECT id FROM heads UNION ALL SELECT sku FROM details ORDER BY 1"
+	wantQuestion := func(in client.Resend, targets string) {
+		s.t.Helper()
+		out, err := s.API.Resend(s.t.Context(), in)
+		if err != nil || len(out.Items) != 1 || !strings.Contains(out.Items[0].Error, "may have left rows in "+targets+",") {
+			s.t.Fatalf("the resend returned %+v, %v; want a question about %s", out, err, targets)
+		}
+		s.hasRows(db, rows, "A", "R1")
+	}
+	corrected := func(qty, choices string) string {
+		return `{"invoice":{"@no":"R1","@currency":"EUR","line":[{"sku":"A","qty":"1"},{"sku":"B","qty":"` + qty + `"}]},"$targets":{` + choices + `}}`
+	}
+
+	deploy("header")
+	s.drop("1.xml", `<invoice no="R1" currency="EUR"><line><sku>A</sku><qty>1</qty></line><line><sku>B</sku><qty>9</qty></line></invoice>`)
+	s.done(0, 0, 1)
+	ids := []string{s.rejected(1, "may remain in header, lines")}
+	s.equal("the targets of the correction form", s.rejections()[0].Delivered, []string{"header", "lines"})
+	wantQuestion(client.Resend{IDs: ids}, "header, lines")
+	deploy("renamed")
+	wantQuestion(client.Resend{Query: &client.MessageQuery{Service: "remaining.run", Unresolved: true}}, "renamed, lines")
+	wantQuestion(client.Resend{IDs: ids, Input: new(corrected("2", `"renamed":"skip"`))}, "renamed, lines")
+	s.exec(db, "DELETE FROM details")
+	s.resend(ids[0], corrected("2", `"renamed":"skip","lines":"send"`))
+	s.hasRows(db, rows, "A", "B", "R1")
+
+	// Only the resend leaves a line.
+	s.exec(db, "DELETE FROM heads", "DELETE FROM details")
+	s.drop("later.xml", `<invoice no="R1" currency="EUR"><line><sku>B</sku><qty>9</qty></line></invoice>`)
+	s.done(0, 0, 1)
+	ids = []string{s.rejected(1, "may remain in renamed, because")}
+	_, err := s.API.Resend(s.t.Context(), client.Resend{IDs: ids, Input: new(corrected("9", `"renamed":"skip"`))})
+	s.must(err)
+	wantQuestion(client.Resend{IDs: ids, Input: new(corrected("2", `"renamed":"skip"`))}, "renamed, lines")
+
+	// A rejected first row leaves nothing behind.
+	s.drop("2.xml", `<invoice no="R2" currency="XXX"><line><sku>C</sku><qty>1</qty></line></invoice>`)
+	s.failed("currency")
+
+	// Nor does a trigger that writes to no such table.
+	s.exec(db, "ALTER TABLE heads ENGINE = InnoDB", "CREATE TRIGGER capitals BEFORE INSERT ON heads FOR EACH ROW SET NEW.id = upper(NEW.id)")
+	s.drop("3.xml", `<invoice no="R3" currency="EUR"><line><sku>C</sku><qty>9</qty></line></invoice>`)
+	s.failed("small")
+	s.hasRows(db, rows, "A", "R1")
 }
 
 // TestRejectedRowCost measures what a violated CHECK adds to a load of 10,000 rows, and what an invalid number adds.

@@ -119,6 +119,9 @@ func TestTables(t *testing.T) {
 				tests["sftp"], tests["workbook"], tests["filter"] = loadFromSFTP, loadWorkbook, filterOrders
 				tests["unparsable keys"] = lookUpUnparsableKeys
 			}
+			if driver == "mysql" {
+				tests["remaining rows"] = guardRemainingRows
+			}
 			for name, test := range tests {
 				s.sub(name, func(s *site) { test(s, db) })
 			}

@@ -7,7 +7,7 @@ import type { Commit, Keys, Rejection } from "./ledger";
 import { shownFile } from "./meta";
 import type { Plan } from "./plan";
 import { type Progress, rejectedScope } from "./progress";
-import type { ResendState } from "./resend";
+import { type ResendState, withLeftovers } from "./resend";
 import type { Counts, Data, Integration, Meta } from "./types";
 
 /** A run that starts with more invalid records fails without reading the others. */
@@ -178,7 +178,8 @@ export class Account {
   rejectionOf(item: Item): Rejection {
     const meta = { ...this.details!.metaOf(item) };
     const state: ResendState = { meta, ...this.details!.stateOf(item) };
-    const { id, source: record, count = 1, delivered = [] } = item;
+    const { id, source: record, count = 1 } = item;
+    const delivered = withLeftovers(item.delivered ?? [], state);
     return { ...item.problem!, id, record, count, delivered, state, origin: this.origin, keys: this.addKeys({}, [item]), ...(meta.file !== undefined && { file: shownFile(meta) }) };
   }
 

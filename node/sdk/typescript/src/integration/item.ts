@@ -20,6 +20,9 @@ export interface StoredResponse {
   text: string;
 }
 
+/** The addresses of tables without transactions, by the name of their target. */
+export type Leftovers = { [target: string]: string };
+
 /** A record of the source, or a group of them. */
 export interface Item {
   id: string;
@@ -39,6 +42,8 @@ export interface Item {
   members?: Data[];
   /** The targets that received it in an earlier attempt, or before it was rejected. */
   delivered?: string[];
+  /** The tables in which its rejected write may have left rows. */
+  leftovers?: Leftovers;
   /** An earlier attempt has stored it as rejected. */
   listed?: boolean;
   /** It already counts as written, although its batch is not finished. */

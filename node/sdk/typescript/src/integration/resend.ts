@@ -1,9 +1,9 @@
 // Compares a resent record with what the targets have already received of it.
 import { Invalid } from "./errors";
 import type { Identity } from "./identity";
-import type { Item, StoredResponse } from "./item";
+import type { Item, Leftovers, StoredResponse } from "./item";
 import type { Records } from "./node";
-import { type Outlet, resultIDsOf } from "./outlet";
+import { dueFor, type Outlet, resultIDsOf } from "./outlet";
 import { resultScope } from "./progress";
 import type { Data, Meta } from "./types";
 
@@ -16,7 +16,7 @@ interface Receipt {
   values?: string;
 }
 
-/** Stored with a rejection, and never changed, except for `notation` and `requests`: a resend has its own progress. */
+/** Stored with a rejection, and never changed, except for `notation`, `requests` and `leftovers`: a resend has its own progress. */
 export interface ResendState {
   meta: Meta;
   requests?: Item["requests"] | undefined;
@@ -25,6 +25,7 @@ export interface ResendState {
   receipts?: { [id: string]: Receipt };
   /** By the ID of the target, and then by the place of the request. */
   responses?: { [id: string]: (StoredResponse | null)[] };
+  leftovers?: Leftovers | undefined;
   /** The digest of the record. */
   input?: string;
   notation?: string | undefined;
@@ -64,6 +65,10 @@ export function receiptsOf(item: Item, outlets: Outlet[], records: Records): Omi
   return { targets, receipts, requests: item.requests, input: digestOf(records, item.source) };
 }
 
+/** Adds the targets with leftover rows to those that have received a record, so that the correction form offers their choices. */
+export const withLeftovers = (delivered: string[], { leftovers }: ResendState): string[] =>
+  (leftovers ? [...new Set([...delivered, ...Object.keys(leftovers)])] : delivered);
+
 /** Returns why a resend would misread its record or replace a whole group with a part of it. */
 export function resendConflict(state: ResendState, notation: string | undefined, groups: (string | undefined)[]): string | undefined {
   if (state.notation !== notation) {
@@ -95,24 +100,34 @@ function reconcileTarget(outlet: Outlet, items: Item[], { state, input }: Resend
   return resultIDs.filter((id) => received.has(id)).length >= count;
 }
 
+function mayRepeatRows(outlet: Outlet, items: Item[], { leftovers = {} }: ResendState): boolean {
+  return outlet.writer.kind === "table" && Object.values(leftovers).includes(outlet.identity.address) && dueFor(outlet, items).ids.length > 0;
+}
+
+/** Throws Invalid unless the operator has chosen for each target. `why` gets the list of their names. */
+function requireChoices(outlets: Outlet[], { choices }: Resend, why: (names: string) => string): void {
+  const names = outlets.map(({ name }) => name);
+  if (names.every((name) => choices?.[name] === "skip" || choices?.[name] === "send")) return;
+  throw new Invalid(`${why(names.join(", "))}; `
+    + `to continue, choose in the correction form or add "$targets": ${JSON.stringify(Object.fromEntries(names.map((name) => [name, "CHOICE"])))} to the record, `
+    + "where CHOICE is skip (the target receives nothing more) or send (it also receives the new values)");
+}
+
 /**
- * Sets what each target receives of a resend. It throws Invalid if one would retain outdated values without the operator's
- * consent. `prepare` can complete the results of a target, or reject the items, once the earlier targets are decided.
+ * Sets what each target receives of a resend. It throws Invalid if one would retain outdated values or get rows twice without
+ * the operator's consent. `prepare` can complete the results of a target, or reject the items, once the earlier targets are decided.
  */
 export function reconcile(outlets: Outlet[], items: Item[], resend: Resend, records: Records, prepare?: (outlet: Outlet) => void): void {
-  const choiceOf = ({ name }: Outlet): unknown => resend.choices?.[name];
   const outdated: Outlet[] = [];
+  const repeating: Outlet[] = [];
   for (const outlet of outlets) {
     prepare?.(outlet);
-    if (reconcileTarget(outlet, items, resend, records)) continue;
-    outdated.push(outlet);
-    if (choiceOf(outlet) === "skip") setDelivered(items, outlet, true);
+    if (!reconcileTarget(outlet, items, resend, records)) outdated.push(outlet);
+    else if (mayRepeatRows(outlet, items, resend.state)) repeating.push(outlet);
+    else continue;
+    if (resend.choices?.[outlet.name] === "skip") setDelivered(items, outlet, true);
   }
   if (items.some((item) => item.problem)) return;
-  if (outdated.some((outlet) => choiceOf(outlet) !== "skip" && choiceOf(outlet) !== "send")) {
-    const names = outdated.map(({ name }) => name);
-    throw new Invalid(`nothing was sent, because this changes or removes data that was already delivered to ${names.join(", ")} and must be corrected there; `
-      + `to continue, choose in the correction form or add "$targets": ${JSON.stringify(Object.fromEntries(names.map((name) => [name, "CHOICE"])))} to the record, `
-      + "where CHOICE is skip (the target receives nothing more) or send (it also receives the new values)");
-  }
+  requireChoices(outdated, resend, (names) => `nothing was sent, because this changes or removes data that was already delivered to ${names} and must be corrected there`);
+  requireChoices(repeating, resend, (names) => `nothing was sent, because the rejected write may have left rows in ${names}, which must be deleted there before they are sent again`);
 }

@@ -20,7 +20,7 @@ import { Progress } from "./progress";
 import { deliverQuery } from "./querycommit";
 import { originOf, Reopened } from "./reopened";
 import { RepeatedKeys } from "./repeated";
-import { digestOf, type Resend, resendConflict, type ResendState } from "./resend";
+import { digestOf, type Resend, resendConflict, type ResendState, withLeftovers } from "./resend";
 import { RowWriters } from "./rowwriters";
 import type { Batch, Counts, Data, Integration, Meta, RunInfo } from "./types";
 
@@ -102,7 +102,7 @@ class Attempt implements ItemDetails {
   }
 
   stateOf(item: Item): Omit<ResendState, "meta"> {
-    return { ...this.delivery.receiptsOf(item), notation: this.integration.notation, group: this.pipeline.groupOf(item) };
+    return { ...this.delivery.receiptsOf(item), leftovers: item.leftovers, notation: this.integration.notation, group: this.pipeline.groupOf(item) };
   }
 
   run(input: unknown): Counts {
@@ -330,10 +330,12 @@ class Attempt implements ItemDetails {
   private rejectAgain(record: unknown): Commit {
     const [first] = this.account.unlisted;
     if (!this.resend || !first) return {};
-    const { state } = this.resend;
+    const state = this.resend.state as ResendState;
+    const { leftovers } = first.state as ResendState;
+    if (leftovers) state.leftovers = { ...state.leftovers, ...leftovers };
     // A corrected group may have become several, whose progress differs; their marks record it.
     const isKnown = first.count === this.pipeline.read && first.delivered.length > 0;
-    const delivered = isKnown ? first.delivered : (this.resend.delivered ?? []);
+    const delivered = withLeftovers(isKnown ? first.delivered : (this.resend.delivered ?? []), state);
     return { rejected: [{ ...first, id: this.resend.id, record, count: this.pipeline.read, delivered, state }] };
   }
 }

@@ -5,10 +5,10 @@ import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable, isFakeDatabase } from "./node";
 import { checkNoNul, describeValues, detailsOf } from "./refusal";
 import { Statements, type TableColumn, type TableName } from "./statements";
-import { reachesOtherEngine } from "./tableengines";
+import { engineReachOf } from "./tableengines";
 import { inKeyOrder, type KeyedTable, keyText, type Plan, type Write } from "./tablekeys";
-import { atomically } from "./transaction";
-import type { Data, RunInfo, Writer } from "./types";
+import { atomically, inQueryTransaction } from "./transaction";
+import type { Data, EngineReach, RunInfo, Writer } from "./types";
 
 /** The settings of a table target. */
 export interface TableOptions extends TableName {
@@ -141,11 +141,13 @@ function mirroringOf(options: TableOptions, mirror: MirrorOptions): Mirroring {
   return { ...mirror, id, statements, valuesOf: (row) => keyText(row, others) };
 }
 
-function lacksTransactions(options: TableOptions, run: RunInfo): boolean {
-  if (isFakeDatabase(options.connection)) return false;
-  let found = false;
-  atomically(run, options.connection, (tx) => { found = reachesOtherEngine(tx, options); });
-  return found;
+function engineReach(options: TableOptions, run: RunInfo): EngineReach {
+  if (isFakeDatabase(options.connection)) return "none";
+  // After a write to Aria, a transaction accepts no savepoint.
+  if (inQueryTransaction(run, options.connection)) return engineReachOf(run.transaction!.tx, options);
+  let reach: EngineReach = "none";
+  atomically(run, options.connection, (tx) => { reach = engineReachOf(tx, options); });
+  return reach;
 }
 
 function requireAssumedTypes({ connection, driver, schema, table, columns }: TableOptions): void {
@@ -162,7 +164,7 @@ export function toTable(options: TableOptions): Writer {
   const table: KeyedTable = {
     name: options,
     key: columns.filter(({ name }) => key.includes(name)),
-    canUndo: (tx) => (isTransactional ??= driver !== "mysql" || !reachesOtherEngine(tx, options)),
+    canUndo: (tx) => (isTransactional ??= driver !== "mysql" || engineReachOf(tx, options) === "none"),
   };
   const writer: Writer = {
     kind: "table",
@@ -172,7 +174,7 @@ export function toTable(options: TableOptions): Writer {
     rejection: (error) => rejection(driver, error),
   };
   if (driver === "postgres") writer.checkPreview = checkNoNul;
-  if (driver === "mysql") writer.lacksTransactions = (run) => lacksTransactions(options, run);
+  if (driver === "mysql") writer.engineReach = (run) => engineReach(options, run);
   writer.prepare = ({ ctx }) => {
     isTransactional = undefined;
     if (options.create === true) ctx.conn.sql(connection).exec(new Statements(options, columns, key).create(!replaces));

@@ -8,7 +8,7 @@ import type { Progress } from "./progress";
 import { detailsOf } from "./refusal";
 import { SkippingWrite } from "./tableskip";
 import { atomically, NoSavepoint, Savepoint } from "./transaction";
-import type { RunInfo, TableWriter } from "./types";
+import type { EngineReach, RunInfo, TableWriter } from "./types";
 
 /** What one table has yet to receive of some items. */
 export interface Part extends Due {
@@ -58,7 +58,7 @@ export class TableStage {
   /** Skipping costs a savepoint per batch, so it starts with the first rejection. It stops if the node cannot do it. */
   private skipping: "unused" | "active" | "stopped" = "unused";
   private hasSavepoints = true;
-  private isTransactional: boolean | undefined;
+  private readonly reaches = new Map<Outlet, EngineReach>();
 
   constructor(run: RunInfo, progress: Progress, outlets: Outlet[]) {
     this.run = run;
@@ -74,8 +74,7 @@ export class TableStage {
   /** Reports whether a failed write of several items leaves nothing behind. Otherwise write one at a time. */
   canUndo(items: Item[]): boolean {
     if (items.length <= 1 || !items.some(({ results }) => results !== undefined)) return true;
-    this.isTransactional ??= !this.outlets.some(({ writer }) => (writer as TableWriter).lacksTransactions?.(this.run));
-    return this.isTransactional;
+    return this.outlets.every((outlet) => this.reachOf(outlet) === "none");
   }
 
   /** Starts the transaction that the next `writeSkipping` or `write` ends, and returns whether a statement is running in the background. */
@@ -147,7 +146,7 @@ export class TableStage {
     const parts = started?.parts ?? this.partsOf(items);
     const failure = started ? started.finish() : this.transact(parts, true);
     if (failure === undefined) onCommit(parts);
-    return failure;
+    return failure && items.length === 1 ? this.noteLeftovers(items[0]!, parts, failure) : failure;
   }
 
   /** Finds the first rejected item of a failed write by bisection, and commits nothing. */
@@ -236,6 +235,23 @@ export class TableStage {
     const isPermanent = ServiceError.is(error, "sql_failed") && detailsOf(error).transient !== true;
     if (!isRejection && (atCommit || !isPermanent)) throw error;
     this.skipping = "stopped";
+  }
+
+  /** Notes where the failed write of one item may have left rows that another write would repeat, and adds that to the reason. */
+  private noteLeftovers(item: Item, parts: Part[], failure: Failure): Failure {
+    const failed = parts.findIndex(({ outlet }) => outlet === failure.outlet);
+    const written = parts.filter(({ results }, i) => i < failed || (i === failed && results.length > 1));
+    const outlets = written.map(({ outlet }) => outlet).filter((outlet) => !outlet.keyOf && this.reachOf(outlet) === "likely");
+    if (outlets.length === 0) return failure;
+    item.leftovers = Object.fromEntries(outlets.map(({ name, identity }) => [name, identity.address]));
+    this.progress.any = true; // the record needs its own entry, because a resend of its message would not ask
+    const names = outlets.map(({ name }) => name).join(", ");
+    return { ...failure, reason: `${failure.reason}; rows of this record may remain in ${names}, because a table without transactions cannot undo them; check that before you resend` };
+  }
+
+  private reachOf(outlet: Outlet): EngineReach {
+    if (!this.reaches.has(outlet)) this.reaches.set(outlet, (outlet.writer as TableWriter).engineReach?.(this.run) ?? "none");
+    return this.reaches.get(outlet)!;
   }
 
   private prepare(parts: Part[]): void {

@@ -138,6 +138,12 @@ export interface GroupStep {
   streamed?: boolean;
 }
 
+/**
+ * Whether a write reaches a table without transactions, which a rollback does not restore. `possible` means that the
+ * catalog does not show where a view or a trigger writes.
+ */
+export type EngineReach = "none" | "possible" | "likely";
+
 /** Writes the results of several records. After an Invalid, its changes are rolled back, and it is called again with fewer. */
 export interface TableWriter {
   kind: "table";
@@ -149,8 +155,7 @@ export interface TableWriter {
   keyFields?: readonly string[];
   /** Set if it removes the rows that a complete input lacks. */
   mirroring?: Mirroring;
-  /** Reports whether a rollback would leave its rows in the table. */
-  lacksTransactions?: (run: RunInfo) => boolean;
+  engineReach?: (run: RunInfo) => EngineReach;
   /** Runs once per run, outside a transaction. */
   prepare?: (run: RunInfo) => void;
   write: (tx: SqlExecutor, results: Data[]) => void;
