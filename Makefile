@@ -108,7 +108,7 @@ else
 	@$(TIER) unit
 endif
 
-test-integration: test-binary test-servers test-modules test-package ## Run the integration tier: race detector, real servers, namespaces, Chromium, the desktop window (25 to 35 minutes)
+test-integration: test-binary test-servers test-modules test-package ## Run the integration tier: race detector, real servers, namespaces, Chromium, the desktop window (about 45 minutes)
 	@go test -c -o "$(TEST_DIR)/source-node" ./node/internal/connector/sourcetest
 	@SIGNALBOX_TEST_SOURCE_NODE="$(TEST_DIR)/source-node" $(WITH_TOOLS) $(TIER) integration '$(value ONLY)'
 
