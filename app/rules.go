@@ -83,6 +83,8 @@ func rules() []rule {
 		{"POST", "/once/release", changesIt, false},
 		{"POST", "/once/settle", changesIt, false},
 		{"POST", "/plan", reads, false},
+		{"POST", "/rehearsals", reads, false},
+		{"POST", "/rehearsals/*/cancel", reads, false},
 		{"POST", "/restart", destructive, false},
 		{"POST", "/restart/abort", changesIt, false},
 		{"POST", "/resume", destructive, false},

@@ -41,6 +41,7 @@ type ChannelMessages struct {
 	Keep    string   `json:"keep" title:"Store" help:"Which messages are stored. monitoring: use the setting of the monitoring definition, whose help describes the other values." enum:"monitoring,some,all,failed,none" default:"monitoring" class:"site"`
 	Content string   `json:"content" title:"Content" help:"Which message content is stored. monitoring: use the setting of the monitoring definition." enum:"monitoring,failed,all,none" default:"monitoring" class:"site"`
 	Redact  []string `json:"redact" title:"Redact" help:"Names of additional fields whose values are never stored." example:"iban" class:"portable"`
+	Samples int      `json:"samples,omitempty" title:"Samples for rehearsals" help:"How many of the latest successful inputs each node retains, encrypted at rest, so that changes can be rehearsed on them. 0 retains none." min:"0" max:"10000" example:"200" class:"site"`
 }
 
 // LogRules say what the nodes log.

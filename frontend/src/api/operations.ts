@@ -162,6 +162,8 @@ import type {
   RegisterList,
   RegisterQuery,
   RegisterValues,
+  Rehearsal,
+  RehearsalsRequest,
   RenameDefinition,
   RenewSignIn,
   Renewal,
@@ -327,6 +329,11 @@ export const browseConnection = /* @__PURE__ */ operation<{
   name: string
   body: BrowseRequest
 }, BrowseResult>('POST', '/connections/{name}/browse')
+
+/** Cancel a rehearsal that you started. An admin can cancel any. */
+export const cancelRehearsal = /* @__PURE__ */ operation<{
+  id: string
+}, void>('POST', '/rehearsals/{id}/cancel')
 
 /** Cancel a pending or running job run. It is not retried. */
 export const cancelRun = /* @__PURE__ */ operation<{
@@ -1546,6 +1553,11 @@ export const showKind = /* @__PURE__ */ operation<{
 /** Get the members of the replicated ODB: voters, leader, lag, reachability and how many more failures are tolerated. Any node responds, even without quorum. Returns 404 if the ODB is a file or a database server. */
 export const showODBGroup = /* @__PURE__ */ operation<Record<string, never>, ODBGroup>('GET', '/odb/group')
 
+/** Get the progress and result of a rehearsal. Only the user who started it gets more than its verdict and counts. */
+export const showRehearsal = /* @__PURE__ */ operation<{
+  id: string
+}, Rehearsal>('GET', '/rehearsals/{id}')
+
 /** Get a job run, including the end of the service's response. */
 export const showRun = /* @__PURE__ */ operation<{
   id: string
@@ -1614,6 +1626,11 @@ export const startEnrollment = /* @__PURE__ */ operation<Record<string, never>, 
 export const startOIDC = /* @__PURE__ */ operation<{
   body: StartOIDC
 }, OIDCFlow>('POST', '/session/oidc/start')
+
+/** Start to run the retained samples through the current and the proposed code and configuration, without effects. It also requires the role that can read message content. */
+export const startRehearsal = /* @__PURE__ */ operation<{
+  body: RehearsalsRequest
+}, Rehearsal>('POST', '/rehearsals')
 
 /** Generate a package whose service passes its input to a table, an API or a file. Nothing is deployed. */
 export const starterCode = /* @__PURE__ */ operation<{

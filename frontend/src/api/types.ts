@@ -6637,6 +6637,106 @@ export interface DiscardRequest {
   reason?: string;
 }
 
+/** Request has the change to rehearse. Exactly one of Merge, Integration and Packages is set. */
+export interface RehearsalsRequest {
+  /** a promotion, as for POST /merge/plan */
+  merge?: MergeRequest;
+  /** an integration, as for saving it */
+  integration?: IntegrationSaveRequest;
+  /** code that replaces the packages with the same names */
+  packages?: Package[];
+  /** send no query or request; a sample that needs one is not rehearsed */
+  without_reads?: boolean;
+}
+
+/** Counts has each sample in exactly one of its fields. */
+export interface Counts {
+  equal: number;
+  different: number;
+  /** samples of which the proposed version rejects something that the current one accepts */
+  rejected: number;
+  not_rehearsed: number;
+}
+
+/** Summary is the part of a rehearsal that has no content. Anyone may see and store it. */
+export interface Summary extends Counts {
+  id: string;
+  /** running, finished or canceled */
+  state: string;
+  /** equal, partial, different or not_rehearsed; empty while it runs */
+  verdict?: string;
+  started_by: string;
+  started: string;
+  /** the revision of the current configuration */
+  revision: number;
+  /** of a promotion's plan */
+  digest?: string;
+  without_reads?: boolean;
+  /** number of samples; the counts add up to it when the rehearsal has finished */
+  total: number;
+  /** how many of the equal samples were compared only up to their first write */
+  up_to_first_write: number;
+}
+
+/** Rehearsal is the progress and result of a rehearsal. */
+export interface Rehearsal extends Summary {
+  sources?: RehearsalsSource[];
+  /** the most frequent first */
+  differences?: Difference[];
+  /** groups of differences that exceed the limit of the list */
+  omitted?: number;
+  /** what was not rehearsed, and why */
+  omissions?: Omission[];
+}
+
+/** Source is a channel or job that the change affects. */
+export interface RehearsalsSource extends Counts {
+  /** channel or job */
+  kind: string;
+  name: string;
+  service: string;
+}
+
+/** Difference is a group of differences in one field. */
+export interface Difference {
+  /** the channel or job */
+  source: string;
+  /** an integration's target, or the operation and connection of a write; empty for the response */
+  target?: string;
+  /** a path without list indexes, such as lines[].price; empty for a whole record or message */
+  field?: string;
+  /** changed, added, removed, rejected or accepted */
+  kind: string;
+  /** number of samples with this difference */
+  count: number;
+  example: Example;
+}
+
+/** Example shows a [Difference] in one sample. A long value is replaced by its beginning, as text. */
+export interface Example {
+  /** a correlation ID or a file name */
+  sample: string;
+  /** of the record */
+  line?: number;
+  /** the value, or the reason for a rejection; absent if there is none */
+  before?: unknown;
+  after?: unknown;
+}
+
+/** Omission is something that was not rehearsed. */
+export interface Omission {
+  /** the channel or job */
+  source?: string;
+  /** a code */
+  reason: string;
+  /** the connection, operation, node or definition that the reason refers to */
+  detail?: string;
+  /** the reason as a sentence, with what to try */
+  text: string;
+  /** number of samples; 0 if the source has none */
+  count: number;
+}
+
 /** Renewal is the state of an automatic certificate. */
 export interface Renewal {
   /** of the certificate definition */
