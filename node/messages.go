@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/storage/purge"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/traffic/failures"
+	"signalbox.internal/node/internal/traffic/samples"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -49,6 +50,7 @@ func (n *Node) openMessages(context.Context) error {
 			Sources:   func() failures.Sources { return n.intake },
 		},
 	})
+	n.samples = samples.New(samples.Config{})
 	return nil
 }
 

@@ -83,6 +83,7 @@ import (
 	"signalbox.internal/node/internal/traffic/limits"
 	"signalbox.internal/node/internal/traffic/mesh"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/internal/traffic/samples"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/service"
@@ -210,6 +211,7 @@ type Node struct {
 	figures      *history.Archive
 	messages     *messagelog.Log
 	failures     *failures.Manager
+	samples      *samples.Source
 	seeds        *joining.Seeds
 	admission    *joining.Admission
 
