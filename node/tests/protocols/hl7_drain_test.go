@@ -49,7 +49,17 @@ func TestChangeProcessesReceivedMessages(t *testing.T) {
 	_ = late.Close()
 	close(w.release)
 	busy.expectClosed()
-	w.await(t, append(append([]string{"First"}, names...), "Late")...)
+	// Either version of the channel can accept the late connection, so its message has no fixed position.
+	testkit.Eventually(t, "the late message is processed", func() bool {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		i := slices.Index(w.admitted, "Late@127.0.0.1")
+		if i >= 0 {
+			w.admitted = slices.Delete(w.admitted, i, i+1)
+		}
+		return i >= 0
+	})
+	w.await(t, append([]string{"First"}, names...)...)
 	unresolvedMessages(t, n, 0)
 }
 

@@ -117,7 +117,14 @@ func (c *cell) repair() {
 	ctx, item := c.t.Context(), c.awaitTodoItem()
 	switch item.Action {
 	case todo.ActionResend:
-		kittest.Must(c.API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Cause: item.Failure.Cause, Unresolved: true}}))(c.t)
+		// A file's failure is listed just before the file reaches the failed folder, and cannot be resent until then.
+		testkit.Succeeds(c.t, func() error {
+			resent := kittest.Must(c.API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Cause: item.Failure.Cause, Unresolved: true}}))(c.t)
+			if !slices.ContainsFunc(resent.Items, func(r api.Resent) bool { return r.Outcome != "skipped" }) {
+				return fmt.Errorf("nothing was resent: %+v", resent.Items)
+			}
+			return nil
+		})
 	case todo.ActionCorrect:
 		kittest.Must(c.API.Resend(ctx, client.Resend{IDs: []string{item.Records[0].ID}}))(c.t)
 	case todo.ActionRetry:
