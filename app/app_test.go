@@ -14,7 +14,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/app"
@@ -452,7 +451,7 @@ func TestOfflineListIsQuick(t *testing.T) {
 		}
 		return took
 	}
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		if waited := startAndList(t); waited != 0 {
 			t.Errorf("the list waited %v for the keyring", waited)
 		}

@@ -11,9 +11,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 )
 
@@ -180,7 +180,7 @@ func TestPanicIsContained(t *testing.T) {
 // The end of a sign-in is told once before it comes and once when it has come.
 func TestExpiryIsTold(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		ends := time.Now().Add(12 * time.Hour)
 		var told []time.Duration
 		begin := time.Now()

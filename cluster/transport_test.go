@@ -4,14 +4,15 @@ import (
 	"context"
 	"net"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // A connection that comes while the node ends does not hold up its end.
 func TestLateConnectionEnds(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		stop()
 		ended := &transport{ctx: ctx, conns: map[net.Conn]struct{}{}}

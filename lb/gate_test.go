@@ -56,7 +56,7 @@ func startWith(ctx context.Context, b *Balancer, path string) <-chan *httptest.R
 
 func TestQueue(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := newSlow()
 		b := newBalancer(t, s, fixed(Limits{MaxInFlight: 2, QueueFor: time.Second}))
 		a1, a2 := start(b, "/1"), start(b, "/2")
@@ -96,7 +96,7 @@ func TestQueue(t *testing.T) {
 
 func TestQueuedClientGoesAway(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := newSlow()
 		b := newBalancer(t, s, fixed(Limits{MaxInFlight: 1, QueueFor: time.Hour}))
 		a1 := start(b, "/1")
@@ -115,7 +115,7 @@ func TestQueuedClientGoesAway(t *testing.T) {
 
 func TestLimitsChangeWhileRunning(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := newSlow()
 		limit := atomic.Int64{}
 		limit.Store(1)
@@ -149,7 +149,7 @@ func TestLimitsChangeWhileRunning(t *testing.T) {
 
 func TestDrain(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := newSlow()
 		b := newBalancer(t, s, fixed(Limits{MaxInFlight: 1, QueueFor: time.Hour}))
 		a1 := start(b, "/1")

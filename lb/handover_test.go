@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // begin starts a request, and returns the channel that receives its response body.
@@ -46,7 +48,7 @@ func startQuiesce(ctx context.Context, t *testing.T, working bool) (b *Balancer,
 // Quiesce waits for a slow call without stalling other requests. Afterwards, requests are held
 // until it is clear that no successor is coming.
 func TestQuiesceFinishesCalls(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, finish, quiet := startQuiesce(t.Context(), t, true)
 		for start := time.Now(); time.Since(start) < time.Minute; {
 			sent := time.Now()
@@ -75,7 +77,7 @@ func TestQuiesceFinishesCalls(t *testing.T) {
 
 func TestQuiesceGivesUp(t *testing.T) {
 	for want, working := range map[time.Duration]bool{5 * time.Second: false, 30 * time.Second: true} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 			defer cancel()
 			start := time.Now()

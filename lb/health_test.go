@@ -5,8 +5,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // spreadLimits applies the policy to every request.
@@ -34,7 +35,7 @@ func sendMany(b *Balancer, n int, method string) (failed int) {
 func timeToDetect(t *testing.T) {
 	for name, end := range map[string]func(*server) func(){"killed": (*server).die, "stopped": (*server).stop} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				b, all := newBubbleCluster(t, spreadLimits, "a", "b", "c")
 				back := end(all[1])
 				for range 90 {
@@ -71,7 +72,7 @@ func near(got, want int) bool { return got >= want-1 && got <= want+1 }
 
 // Two consecutive checks mark a node down or up. Checks do not count as client requests.
 func checks(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, Limits{CheckEvery: 10 * time.Second, CheckTimeout: 3 * time.Second}, "a")
 		next := func() Figures { // waits for the next check to finish
 			last := b.Backends()[1].Check.At
@@ -104,7 +105,7 @@ func checks(t *testing.T) {
 // A node that passes checks but fails requests is ejected, for longer each time. At most half of
 // the nodes are.
 func ejectionForErrors(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a", "b", "c", "d")
 		fail := func() {
 			for range 3 * maxConsecutiveErrors * len(all) {
@@ -142,7 +143,7 @@ func ejectionForErrors(t *testing.T) {
 // back.
 func TestCrashCountsAsOneFailure(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a", "b")
 		all[0].behave(true, time.Second)
 		for range 20 * len(all) {
@@ -156,7 +157,7 @@ func TestCrashCountsAsOneFailure(t *testing.T) {
 }
 
 func ejectionForSlowness(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a", "b", "c")
 		all[2].behave(false, 500*time.Millisecond)
 		sendMany(b, 4*(slowMinSamples+2), "GET")
@@ -174,7 +175,7 @@ func ejectionForSlowness(t *testing.T) {
 // Under affinity, a slow node may simply have the harder work.
 func TestSlowNodeUnderAffinity(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, Limits{Policy: Policy{Method: Hash, Header: "X-Customer"}}, "a", "b", "c")
 		all[2].behave(false, 500*time.Millisecond)
 		for i := range 8 * slowMinSamples {
@@ -190,7 +191,7 @@ func TestSlowNodeUnderAffinity(t *testing.T) {
 // With fewer than half of the nodes healthy, ejected ones get requests again and a warning is
 // raised.
 func panicThreshold(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a", "b", "c")
 		one := b.remoteBackends()[0]
 		b.eject(one, b.clock(), "test")
@@ -209,7 +210,7 @@ func panicThreshold(t *testing.T) {
 
 // A node's assigned state determines its share of requests.
 func states(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a", "b")
 		for name, tc := range map[string]struct {
 			state  State
@@ -246,7 +247,7 @@ func states(t *testing.T) {
 // A recovered node ramps up; when the balancer itself starts, nodes get their full share
 // immediately.
 func slowStartAfterRecovery(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a")
 		if sendMany(b, 100, "GET"); !near(all[0].count(), 50) {
 			t.Error("at our own start a node does not get its part")
@@ -273,7 +274,7 @@ func slowStartAfterRecovery(t *testing.T) {
 
 // A node that leaves is drained first: its requests finish and new ones go elsewhere.
 func removalWithoutLoss(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a", "b")
 		all[0].behave(false, 3*time.Second)
 		var under sync.WaitGroup
@@ -305,7 +306,7 @@ func removalWithoutLoss(t *testing.T) {
 
 // When its ejection expires, a node is tested with one safe request.
 func halfOpen(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a", "b")
 		one := b.remoteBackends()[0]
 		try := func() int {
@@ -342,7 +343,7 @@ func halfOpen(t *testing.T) {
 // A node that is too busy for checks is not down while it responds to requests.
 func TestBusyIsNotDead(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a")
 		all[0].mu.Lock()
 		all[0].mute = true

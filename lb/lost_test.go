@@ -3,7 +3,6 @@ package lb
 import (
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -24,7 +23,7 @@ func TestRequestsOfALostNode(t *testing.T) {
 		"it left for good": {leaves: true, lost: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				b, all := newBubbleCluster(t, Limits{}, "a")
 				resume := all[0].stop()
 				defer resume()
@@ -64,7 +63,7 @@ func TestRequestsOfALostNode(t *testing.T) {
 // A node that membership reports as gone is not checked, but its requests are still aborted.
 func TestRequestsOfADepartedNode(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, Limits{}, "a")
 		defer all[0].stop()()
 		b.Local().SetState(Draining)

@@ -8,11 +8,13 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // Each limit rejects excess requests with its own code.
 func limitsOfRequests(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := newSlow()
 		b := newBalancer(t, s, fixed(Limits{MaxInFlight: 2, QueueFor: time.Second, MaxPerSource: 4}))
 		var answers []<-chan *httptest.ResponseRecorder
@@ -62,7 +64,7 @@ func TestSources(t *testing.T) {
 // first.
 func TestPriorities(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := newSlow()
 		b := newBalancer(t, s, fixed(Limits{MaxInFlight: 2, QueueFor: time.Minute}))
 		b.route = func(r *http.Request) Route {
@@ -102,7 +104,7 @@ func TestPriorities(t *testing.T) {
 
 // New settings apply to new requests; those in flight finish under the old ones.
 func settingsChange(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var now atomic.Pointer[Limits]
 		now.Store(&Limits{Policy: Policy{Spread: true}})
 		b, all := newBubbleCluster(t, Limits{}, "a", "b")
@@ -127,7 +129,7 @@ func settingsChange(t *testing.T) {
 }
 
 func countersStay(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, all := newBubbleCluster(t, spreadLimits, "a", "b")
 		sendMany(b, 30, "GET")
 		before := b.Backends()

@@ -16,6 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 	"signalbox.internal/odb/timetable"
@@ -64,7 +65,7 @@ type testNode struct {
 
 func start(t *testing.T, f func(c *cluster), nodes ...string) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(tempDir(t), "odb"), Log: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			t.Fatal(err)

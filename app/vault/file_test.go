@@ -7,8 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // A vault file that was changed, or whose key is gone, is set aside and told of.
@@ -76,7 +77,7 @@ func TestBrokenVaultFile(t *testing.T) {
 // A keyring that asks for its password holds nobody up for long.
 func TestSilentKeyring(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		ring := &silentRing{make(chan struct{})}
 		timed := &timedRing{ring: ring, within: RingTime}
 		if err := timed.probe(); !errors.Is(err, errRingSilent) {

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 )
 
@@ -64,7 +65,7 @@ func locked(t *testing.T, dir string) (*Vault, *slowRing) {
 
 func TestVaultWaitsForTheKeyring(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		v, ring := locked(t, t.TempDir())
 		if got := v.Show(); !got.Waiting || got.Kind != "" {
 			t.Errorf("while the keyring is locked: %+v", got)
@@ -91,7 +92,7 @@ func TestVaultWaitsForTheKeyring(t *testing.T) {
 // Who does not wait keeps credentials in a file, and may take them to the keyring later.
 func TestVaultWithoutWaiting(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		v, ring := locked(t, dir)
 		if err := v.Move(t.Context(), api.SetVault{Kind: api.VaultFile}, nil); err != nil {
@@ -121,7 +122,7 @@ func TestVaultWithoutWaiting(t *testing.T) {
 
 func TestNoKeyringIsNoWaiting(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		ring := &slowRing{opens: make(chan error, 1)}
 		ring.opens <- errors.New("The name org.freedesktop.secrets was not provided by any .service files")
 		v := New(Config{Dir: t.TempDir(), Keyring: ring, Log: slog.New(slog.DiscardHandler), Now: time.Now, Changed: func() {}})

@@ -246,7 +246,7 @@ func noPanic(f file) []string {
 }
 
 // noSleepInTest: a sleep makes a test slow on a fast machine and flaky on a slow one.
-// Within the call of synctest.Test no real time passes.
+// Within the call of testkit.Bubble no real time passes.
 func noSleepInTest(f file) []string {
 	if !f.isGo() || !f.isTest() {
 		return nil
@@ -266,12 +266,15 @@ func noSleepInTest(f file) []string {
 	var bubble token.Pos // end of the last one that was entered
 	return faultyCode(f, func(n ast.Node) string {
 		if isCall(n, "synctest", "Test") {
+			return "synctest.Test can crash under the race detector: use testkit.Bubble"
+		}
+		if isCall(n, "testkit", "Bubble") {
 			bubble = n.End()
 		}
 		if !isCall(n, "time", "Sleep") || n.Pos() < bubble {
 			return ""
 		}
-		return "time.Sleep in a test waits for a time, not for a fact: wait on a channel, poll the condition with a ticker and a deadline, or use testing/synctest"
+		return "time.Sleep in a test waits for a time, not for a fact: wait on a channel, poll the condition with a ticker and a deadline, or use testkit.Bubble"
 	})
 }
 
@@ -605,8 +608,9 @@ func TestRulesCatch(t *testing.T) {
 		},
 		"no sleep in tests": {
 			"sleep":       {"lb/a_test.go", `package lb; import "time"; func f() { time.Sleep(1) }`, bad},
-			"in a bubble": {"lb/a_test.go", `package lb; import ("testing/synctest"; "time"); func f() { synctest.Test(nil, func() { time.Sleep(1) }) }`, ok},
-			"beside one":  {"lb/a_test.go", `package lb; import ("testing/synctest"; "time"); func f() { synctest.Test(nil, func() {}); time.Sleep(1) }`, bad},
+			"in a bubble": {"lb/a_test.go", `package lb; import "time"; func f() { testkit.Bubble(nil, func() { time.Sleep(1) }) }`, ok},
+			"bare bubble": {"lb/a_test.go", `package lb; import "testing/synctest"; func f() { synctest.Test(nil, func() {}) }`, bad},
+			"beside one":  {"lb/a_test.go", `package lb; import "time"; func f() { testkit.Bubble(nil, func() {}); time.Sleep(1) }`, bad},
 			"in code":     {"lb/a.go", `package lb; import "time"; func f() { time.Sleep(1) }`, ok},
 			"own Sleep":   {"lb/a_test.go", `package lb; func f(c clock) { c.Sleep(1) }`, ok},
 		},

@@ -13,7 +13,7 @@ var uncommentedWaits = []string{"node/tests/backup_test.go", "odb/sqldb/copy_tes
 // waitsHaveReasons rejects a sleep that is written as <-time.After, unless a comment on its line
 // says why the duration itself matters. Files that use a simulated clock are exempt.
 func waitsHaveReasons(f file) []string {
-	if !f.isGo() || !f.isTest() || f.imports("testing/synctest") || slices.Contains(uncommentedWaits, f.path) {
+	if !f.isGo() || !f.isTest() || usesBubble(f) || slices.Contains(uncommentedWaits, f.path) {
 		return nil
 	}
 	commented := map[int]bool{}
@@ -32,4 +32,14 @@ func waitsHaveReasons(f file) []string {
 		}
 		return ""
 	})
+}
+
+func usesBubble(f file) (found bool) {
+	ast.Inspect(f.ast, func(n ast.Node) bool {
+		if call, ok := n.(*ast.CallExpr); ok && types.ExprString(call.Fun) == "testkit.Bubble" {
+			found = true
+		}
+		return !found
+	})
+	return found || f.imports("testing/synctest")
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -25,7 +24,7 @@ func (e *ended) Fatalf(format string, args ...any) {
 
 func TestEventually(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		begun := time.Now()
 		testkit.Eventually(t, "a second has passed", func() bool { return time.Since(begun) >= time.Second })
 		if took := time.Since(begun); took > 2*time.Second {
@@ -44,7 +43,7 @@ func TestEventually(t *testing.T) {
 
 func TestExpensiveChecksAreRepeatedLessOften(t *testing.T) {
 	t.Setenv(testkit.TierVariable, string(testkit.Unit))
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		checks := func(cost time.Duration) (n int) {
 			began := time.Now()
 			testkit.Eventually(t, "ten seconds have passed", func() bool {

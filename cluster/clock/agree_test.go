@@ -2,9 +2,9 @@ package clock_test
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/clock"
 )
 
@@ -39,7 +39,7 @@ func TestAgrees(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				b := &box{folder: t.TempDir(), grade: clock.Running}
 				b.set(tc.own.Time)
 				if tc.own.Grade == clock.Lost { // it remembers that time
@@ -69,7 +69,7 @@ func TestAgrees(t *testing.T) {
 // A box that is alone takes the time of its database server.
 func TestAsksServer(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &box{folder: t.TempDir(), grade: clock.Running}
 		b.set(wakeUp)
 		c := b.open(t)

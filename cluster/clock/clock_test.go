@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/clock"
 )
 
@@ -52,11 +52,11 @@ func TestWakesUpIn1970(t *testing.T) {
 	t.Parallel()
 	b := &box{folder: t.TempDir(), grade: clock.Running}
 	noon := clock.Built().Add(30 * 24 * time.Hour).Truncate(time.Second)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b.set(noon)
 		b.open(t)
 	})
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b.set(wakeUp)
 		c := b.open(t)
 		go func() { _ = c.Run(t.Context()) }()
@@ -90,7 +90,7 @@ func TestSetBack(t *testing.T) {
 	b := &box{folder: t.TempDir(), grade: clock.Running}
 	ahead := clock.Built().Add(200 * 24 * time.Hour)
 	right := ahead.Add(-100 * 24 * time.Hour)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b.set(ahead)
 		c := b.open(t)
 		go func() { _ = c.Run(t.Context()) }()
@@ -101,7 +101,7 @@ func TestSetBack(t *testing.T) {
 			t.Errorf("after the clock was set to %s it is %s: %s", right, c.Now(), c.Problem())
 		}
 	})
-	synctest.Test(t, func(t *testing.T) { // and the floor has gone back, too
+	testkit.Bubble(t, func(t *testing.T) { // and the floor has gone back, too
 		b.set(wakeUp)
 		if now := b.open(t).Now(); now.Sub(right).Abs() > 2*time.Minute {
 			t.Errorf("the next start begins at %s, want about %s", now, right)
@@ -114,11 +114,11 @@ func TestDoubts(t *testing.T) {
 	t.Parallel()
 	b := &box{folder: t.TempDir(), grade: clock.Running}
 	last := clock.Built().Add(24 * time.Hour)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b.set(last)
 		b.open(t)
 	})
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		much := last.Add(11 * 365 * 24 * time.Hour)
 		b.set(much)
 		c := b.open(t)
@@ -139,7 +139,7 @@ func TestFloor(t *testing.T) {
 	t.Parallel()
 	b := &box{folder: t.TempDir(), grade: clock.Running}
 	start := clock.Built().Add(24 * time.Hour)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b.set(start)
 		c := b.open(t)
 		go func() { _ = c.Run(t.Context()) }()
@@ -149,7 +149,7 @@ func TestFloor(t *testing.T) {
 		}
 	})
 	var kept time.Time
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b.set(wakeUp)
 		kept = b.open(t).Now()
 	})
@@ -169,7 +169,7 @@ func TestFloor(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			b.set(wakeUp)
 			if now := b.open(t).Now(); now.Sub(kept.Add(tc.want)).Abs() > time.Minute {
 				t.Errorf("with a file that is %s it begins at %s, want about %s", name, now, kept.Add(tc.want))

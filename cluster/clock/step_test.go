@@ -6,9 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/clock"
 )
 
@@ -94,7 +94,7 @@ func TestJumpHasNoEffect(t *testing.T) {
 		"briefly, a single node":  {[]setting{{}}, 5},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				s := newSite(t, tc.hosts...)
 				for _, by := range []time.Duration{twoDays, -twoDays, 2 * time.Minute} {
 					s.set(0, setting{by, tc.hosts[0].grade})
@@ -126,7 +126,7 @@ func TestCorrectionIsFollowed(t *testing.T) {
 	} {
 		for _, wrong := range []time.Duration{twoDays, -twoDays} {
 			t.Run(name+" "+wrong.String(), func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) {
+				testkit.Bubble(t, func(t *testing.T) {
 					h := setting{wrong, tc.before}
 					s := newSite(t, []setting{h, h, h}[:tc.hosts]...)
 					for i := range tc.corrected {
@@ -142,7 +142,7 @@ func TestCorrectionIsFollowed(t *testing.T) {
 
 func TestJumpDuringPartition(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := newSite(t, setting{}, setting{}, setting{})
 		s.clocks = s.clocks[:1]
 		s.set(0, setting{offset: twoDays})
@@ -152,7 +152,7 @@ func TestJumpDuringPartition(t *testing.T) {
 
 func TestWrongHostDoesNotWinATie(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := newSite(t, setting{offset: -twoDays}, setting{}, setting{})
 		s.clocks = s.clocks[:2]
 		s.run(30, s.wantRealTime)
@@ -163,7 +163,7 @@ func TestWrongHostDoesNotWinATie(t *testing.T) {
 func TestRestartWithAnotherTime(t *testing.T) {
 	t.Parallel()
 	for _, by := range []time.Duration{15 * twoDays, -twoDays} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			b, last := &box{folder: t.TempDir(), grade: clock.Running}, clock.Built().Add(5*twoDays)
 			b.set(last)
 			b.open(t)
@@ -180,7 +180,7 @@ func TestRestartWithAnotherTime(t *testing.T) {
 }
 
 func TestReliableOnlyWithRunningClock(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := newSite(t, setting{-twoDays, "lost"}, setting{-twoDays, "lost"})
 		s.set(0, setting{0, "lost"})
 		s.run(30, func() {

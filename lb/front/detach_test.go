@@ -7,11 +7,11 @@ import (
 	"net"
 	"net/http"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"golang.org/x/net/http2"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/lb/front"
 )
 
@@ -24,7 +24,7 @@ func TestDisconnectHTTP1(t *testing.T) {
 		"DELETE / HTTP/1.1\r\nHost: a\r\n\r\n":                                               true,
 		"GET / HTTP/1.1\r\nHost: a\r\n\r\n":                                                  false,
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			cause := make(chan error, 1)
 			srv := &front.Server{FinishUnsafe: true, Handler: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 				_, _ = io.Copy(io.Discard, r.Body)

@@ -12,9 +12,9 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/lb/front"
 )
 
@@ -147,7 +147,7 @@ func phases(t *testing.T) {
 	cfg, _ := certificate(t)
 	const short = 50 * time.Millisecond
 	t.Run("head", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) { // in real time, the timeout could expire before the first byte
+		testkit.Bubble(t, func(t *testing.T) { // in real time, the timeout could expire before the first byte
 			near, far := net.Pipe()
 			defer func() { _ = near.Close() }()
 			srv := &front.Server{Handler: http.HandlerFunc(requireFullBody), Limits: front.Limits{ReadHeaderTimeout: short}}

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/net/nettest"
+
+	"signalbox.internal/build/testkit"
 )
 
 // connect returns a dialer whose peer calls serve for each stream. made counts the connections.
@@ -188,7 +190,7 @@ func TestBrokenTrunk(t *testing.T) {
 // connection.
 func TestStaleTrunk(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		made := 0
 		d := Dialer{Connect: func(context.Context) (net.Conn, bool, error) {
 			made++
@@ -241,7 +243,7 @@ func TestOlderPeer(t *testing.T) {
 // others.
 func TestConcurrentDials(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		refused, tries := errors.New("refused"), 0
 		d := Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {
 			tries++

@@ -9,8 +9,9 @@ import (
 	"net"
 	"net/http"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // TestFailingResponses makes a server fail after each byte of its response. The client gets a
@@ -26,9 +27,9 @@ func TestFailingResponses(t *testing.T) {
 	for kind, said := range answers {
 		t.Run(kind, func(t *testing.T) {
 			for n := range len(said) + 1 {
-				synctest.Test(t, func(t *testing.T) { failAfter(t, said[:n], true) })
-				synctest.Test(t, func(t *testing.T) { failAfter(t, said[:n], false) })
-				synctest.Test(t, func(t *testing.T) { failAfter(t, said[:n]+"\x00\r\n\r\n", false) })
+				testkit.Bubble(t, func(t *testing.T) { failAfter(t, said[:n], true) })
+				testkit.Bubble(t, func(t *testing.T) { failAfter(t, said[:n], false) })
+				testkit.Bubble(t, func(t *testing.T) { failAfter(t, said[:n]+"\x00\r\n\r\n", false) })
 			}
 		})
 	}
@@ -83,19 +84,19 @@ func TestFailingRequests(t *testing.T) {
 	const length = 60 << 10
 	for _, chunked := range []bool{false, true} {
 		for _, n := range []int{0, 1, 23 << 10, 40 << 10, length} {
-			synctest.Test(t, func(t *testing.T) { // it closes the connection
+			testkit.Bubble(t, func(t *testing.T) { // it closes the connection
 				res, w, kept := sendLong(t, length, chunked, func(c *serverConn) { c.head(); c.send("HTTP/1.1 100 Continue\r\n\r\n"); c.body(n) })
 				if res.Err == nil || errors.Is(res.Err, ErrClient) || res.Begun || w.status != 0 || kept {
 					t.Errorf("dead after %d bytes: the client gets %d, the result is %+v", n, w.status, res)
 				}
 			})
-			synctest.Test(t, func(t *testing.T) { // it stops reading
+			testkit.Bubble(t, func(t *testing.T) { // it stops reading
 				res, _, kept := sendLong(t, length, chunked, func(c *serverConn) { c.head(); c.body(n); <-c.t.Context().Done() })
 				if !errors.Is(res.Err, errLost) || errors.Is(res.Err, ErrClient) || kept {
 					t.Errorf("deaf after %d bytes: the result is %+v", n, res)
 				}
 			})
-			synctest.Test(t, func(t *testing.T) { // it responds early and stops reading
+			testkit.Bubble(t, func(t *testing.T) { // it responds early and stops reading
 				res, w, kept := sendLong(t, length, chunked, func(c *serverConn) { c.head(); c.body(n); c.send(okResponse); <-c.t.Context().Done() })
 				if res.Err != nil || w.body.String() != "ok" || (!w.last && res.In < length) || kept != (n == length && !chunked) {
 					t.Errorf("answered after %d bytes: the client gets %q, last: %t, kept: %t, the result is %+v", n, w.body.String(), w.last, kept, res)
@@ -108,7 +109,7 @@ func TestFailingRequests(t *testing.T) {
 // TestStallingClient checks that a client that stalls in its body does not hold a connection
 // forever, and that the server is not blamed.
 func TestStallingClient(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		rest := make(chan string, 1)
 		p := piped(t, func(c *serverConn) {
 			c.head()
@@ -135,7 +136,7 @@ func TestStallingClient(t *testing.T) {
 // TestSlowClient checks that a small, slow body succeeds against a server that closes connections
 // without a request, as a node does.
 func TestSlowClient(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		p := piped(t, func(c *serverConn) {
 			_ = c.SetReadDeadline(time.Now().Add(5 * time.Second))
 			if c.head() != "" && c.body(2) == "ab" {

@@ -6,8 +6,9 @@ import (
 	"net"
 	"net/http"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // TestLine checks that Cut aborts an exchange at any time, and no other exchange.
@@ -16,7 +17,7 @@ func TestLine(t *testing.T) {
 		r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://x/", nil)
 		return p.Forward(&recorder{header: http.Header{}}, r, Options{Line: l})
 	}
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		p := piped(t, func(c *serverConn) {
 			c.head()
 			c.send(okResponse)
@@ -40,7 +41,7 @@ func TestLine(t *testing.T) {
 			t.Errorf("before it begins: %+v", res)
 		}
 	})
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		p := New(Config{Dial: func(ctx context.Context) (net.Conn, error) {
 			<-ctx.Done()
 			return nil, ctx.Err()

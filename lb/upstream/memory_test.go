@@ -7,12 +7,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // TestMemoryWhileWaiting checks that exchanges that wait for a server hold little memory, and resume
 // when it sends data.
 func TestMemoryWhileWaiting(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		const many, most = 500, 12 << 10 // the test's own side uses half of that
 		p := piped(t, func(c *serverConn) {
 			c.head()

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/odb"
@@ -51,7 +52,7 @@ func TestEventsOverHTTP(t *testing.T) {
 
 func TestEventsWait(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		e := events.New(nil)
 		cursor := e.After(t.Context(), "").Cursor
 		got := make(chan client.Events, 1)

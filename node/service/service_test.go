@@ -11,7 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -225,7 +224,7 @@ func TestSchemaMustNotLoadAnything(t *testing.T) {
 }
 
 func TestDeadlineAndCancel(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		waits := fn{service.Spec{Name: "waits", Timeout: 3 * time.Second}, func(ctx context.Context, _ *service.Call) ([]byte, error) {
 			<-ctx.Done()
 			return nil, errors.New("interrupted")

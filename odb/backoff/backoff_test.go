@@ -4,8 +4,9 @@ import (
 	"context"
 	"math"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 func TestDelays(t *testing.T) {
@@ -43,7 +44,7 @@ func TestSleep(t *testing.T) {
 		"no delay":           {cancel: 9, wake: 9, want: true},
 		"no delay, canceled": {wake: 9},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), c.cancel)
 			defer cancel()
 			wake, stop := context.WithTimeout(t.Context(), c.wake)

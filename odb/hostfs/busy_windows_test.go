@@ -4,10 +4,11 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"golang.org/x/sys/windows"
+
+	"signalbox.internal/build/testkit"
 )
 
 func TestScannerHoldsFile(t *testing.T) {
@@ -22,7 +23,7 @@ func TestScannerHoldsFile(t *testing.T) {
 			path, other := newFile(t), newFile(t)
 			scanner, err := windows.CreateFile(windows.StringToUTF16Ptr(path), windows.GENERIC_READ, 0, nil, windows.OPEN_EXISTING, 0, 0)
 			check(t, err)
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				if err := op(path, other); !IsBusy(err) {
 					t.Errorf("while the file stays open: got %v, want a busy file", err)
 				}

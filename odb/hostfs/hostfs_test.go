@@ -7,8 +7,9 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 func check(t *testing.T, err error) {
@@ -27,7 +28,7 @@ func newFile(t *testing.T) string {
 
 func TestRetryEnds(t *testing.T) {
 	for temporary, want := range map[bool]time.Duration{false: 0, true: retryLimit} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			start := time.Now()
 			err := retry(func() error { return io.EOF }, func(error) bool { return temporary })
 			if took := time.Since(start); !errors.Is(err, io.EOF) || took.Truncate(maxDelay) != want {

@@ -53,7 +53,7 @@ func (p *party) pass(d time.Duration) {
 
 func meet(t *testing.T, f func(p *party)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(folder(t), "odb"), Log: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			t.Fatal(err)

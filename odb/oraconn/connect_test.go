@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	ora "github.com/sijms/go-ora/v2"
@@ -174,7 +173,7 @@ func (s stuck) Close() error { return nil }
 
 func TestCallsEndWithTheirContextByClosingTheConnection(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var made []chan struct{}
 		db := sql.OpenDB(connectorFunc(Guard(func(context.Context) (driver.Conn, error) {
 			cut := make(chan struct{})

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"log/slog"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/sijms/go-ora/v2/network"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -47,7 +47,7 @@ func TestReadAfterDDL(t *testing.T) {
 		"after output": {time.Second, func(t *tx) error { return errors.Join(t.beginOutput(), errTooNew) }, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				db, began, attempts := likeOracle(t), time.Now(), 0
 				err := db.look(t.Context(), "read", "", func(t *tx) error {
 					attempts++
@@ -67,7 +67,7 @@ func TestReadAfterDDL(t *testing.T) {
 // TestDumpAfterDDL has one table be unreadable at first: the dump is written once, and whole.
 func TestDumpAfterDDL(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		db := likeOracle(t)
 		rename := func(text string) {
 			if _, err := db.write.db.ExecContext(t.Context(), "ALTER TABLE "+text); err != nil {

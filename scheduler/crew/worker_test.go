@@ -13,13 +13,14 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 // inBubble runs a worker in a synctest bubble.
 func inBubble(t *testing.T, cfg Config, test func(t *testing.T, w *Worker)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		w := New(cfg)
 		ctx, stop := context.WithCancel(t.Context())
 		ended := make(chan error)

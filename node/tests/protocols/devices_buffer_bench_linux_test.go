@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -54,7 +53,7 @@ func TestWearOfBufferedReadings(t *testing.T) {
 func fillBuffer(t *testing.T, dir string, d odb.Definition, count int) {
 	t.Helper()
 	end := time.Now()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		offset, log := time.Until(end)-time.Duration(count)*time.Second, slog.New(slog.DiscardHandler)
 		now := func() time.Time { return time.Now().Add(offset).UTC() }
 		rules := odb.ReadingRules{Buffer: "disk", MaxSize: 1 << 30, Batch: odb.Duration(10*time.Second - 1)}

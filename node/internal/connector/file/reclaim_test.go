@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"testing"
-	"testing/synctest"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
@@ -15,7 +14,7 @@ import (
 // withFailure runs a test on a folder in which 1.csv has failed.
 func withFailure(t *testing.T, after string, test func(in *inbox, first *connector.Delivery)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		in := newInbox(t, after)
 		in.drop("1.csv")
 		in.expect(connector.Dead, "1.csv")

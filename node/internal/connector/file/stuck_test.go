@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -157,7 +156,7 @@ func TestBadFileBlocksNoOther(t *testing.T) {
 		{"move" + claimed, "move", connector.Dead, []string{"1.csv", "2.csv"}, nil, "failed", 4},
 		{"remove" + claimed, "delete", connector.Done, []string{"1.csv", "2.csv"}, nil, ".", 0},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			in := newInbox(t, tc.after)
 			in.broken = tc.broken
 			in.drop("1.csv", "2.csv")
@@ -175,7 +174,7 @@ func TestBadFileBlocksNoOther(t *testing.T) {
 }
 
 func TestRemovedBadFileIsNoProblem(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		in := newInbox(t, "move")
 		in.broken = "move 1.csv"
 		in.drop("1.csv")
@@ -193,7 +192,7 @@ func TestRemovedBadFileIsNoProblem(t *testing.T) {
 // Other nodes must not get a file that was processed but could not be deleted.
 func TestCloseKeepsProcessedFile(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		in := newInbox(t, "delete")
 		in.broken = "remove work/a/orders/1.csv"
 		in.drop("1.csv")
@@ -207,7 +206,7 @@ func TestCloseKeepsProcessedFile(t *testing.T) {
 // Each name is delivered twice with each verdict, and no file is lost or repeated.
 func TestAwkwardNames(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		names := []string{"a." + strings.Repeat("e", 253), strings.Repeat("m", 248) + ".json", "x", "x.error.json", strings.Repeat("ü", 127)}
 		in := newInbox(t, "move")
 		for _, v := range []connector.Verdict{connector.Done, connector.Done, connector.Dead, connector.Dead} {
@@ -227,7 +226,7 @@ func TestAwkwardNames(t *testing.T) {
 }
 
 func TestWindowsSideFilesAreIgnored(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		in := newInbox(t, "move")
 		in.drop("~$orders.xlsx", "Thumbs.db", "Desktop.ini", "orders.xlsx:Zone.Identifier", "orders.xlsx", "~1.csv")
 		in.expect(connector.Done, "orders.xlsx", "~1.csv")

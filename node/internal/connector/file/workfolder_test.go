@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
@@ -32,7 +31,7 @@ func (c caseInsensitive) List(ctx context.Context, name string) ([]file.Info, er
 func TestChannelNamesThatDifferInCase(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		in := newInbox(t, "move")
 		spec, err := odb.Decode("channel", []byte(`{"transport":"file","connection":"inbox","service":"s","file":{"settle":"0s","every":"1s","pattern":"b*"}}`))
 		if err != nil {

@@ -7,11 +7,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"golang.org/x/sys/windows"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/odb/hostfs"
 )
@@ -73,7 +73,7 @@ func TestBusyFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		for _, waits := range []bool{true, false} {
 			start := time.Now()
 			if err := l.Rename(t.Context(), "a", "b"); !hostfs.IsBusy(err) || time.Now().After(start) != waits {
@@ -102,7 +102,7 @@ func TestOneNodeClaimsAFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		time.AfterFunc(time.Second, func() {
 			if err := errors.Join(setName(first, dir, "1", 0), windows.CloseHandle(first)); err != nil {
 				t.Error(err)

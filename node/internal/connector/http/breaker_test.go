@@ -2,16 +2,16 @@ package http
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 // TestBreakerTrials: an open breaker allows one trial per period, and a failed trial reopens it.
 func TestBreakerTrials(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		const period = 10 * time.Second
 		b := newBreaker(odb.BreakerRules{Failures: 2, OpenFor: odb.Duration(period)})
 		attempt := func(result outcome, want string) {

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/service"
@@ -45,7 +45,7 @@ type query struct {
 
 func simulate(t *testing.T, name, framing string, test func(*testing.T, *simulator)) {
 	t.Run(name, func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			s := &simulator{t: t, framing: framing, connector: New()}
 			s.script, s.store = s.respond, readings.NewStore("", time.Now, s.Log())
 			t.Cleanup(func() { elapse(time.Hour) })

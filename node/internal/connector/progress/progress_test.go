@@ -7,8 +7,9 @@ import (
 	"net"
 	"os"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // receive reads size bytes each second, as often as it is told to, and then stalls.
@@ -21,7 +22,7 @@ func receive(conn net.Conn, size, times int) {
 
 func TestTimeoutEndsAfterTheLastProgress(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		near, far := net.Pipe()
 		s, start := &socket{Conn: near}, time.Now()
 		defer s.Close()
@@ -39,7 +40,7 @@ func TestTimeoutEndsAfterTheLastProgress(t *testing.T) {
 
 func TestOtherTrafficDoesNotHideAStalledCall(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		near, far := net.Pipe()
 		s, start := &socket{Conn: near}, time.Now()
 		defer s.Close()
@@ -71,7 +72,7 @@ func TestDeadlines(t *testing.T) {
 		"interrupted": {pieces: 20, interrupt: true, want: 10 * time.Second, wantErr: os.ErrDeadlineExceeded},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				near, far := net.Pipe()
 				s, start := &socket{Conn: near}, time.Now()
 				if tc.interrupt {

@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
 )
@@ -46,7 +46,7 @@ func TestLatestDroppedChangeFollows(t *testing.T) {
 
 func TestStalledDrainFailsOrRetainsTheRest(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r := newRig(t, "memory")
 		r.read(3)
 		drained := make(chan struct{})
@@ -70,7 +70,7 @@ func TestStalledDrainFailsOrRetainsTheRest(t *testing.T) {
 
 func TestBatchIsCompleteAndStable(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r := newRig(t, "disk")
 		r.rules.Batch = odb.Duration(10 * time.Second)
 		r.start()

@@ -18,6 +18,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
@@ -76,7 +77,7 @@ type simNode struct {
 func simulate(t *testing.T, ids string, test func(w *world)) {
 	t.Helper()
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		w := &world{
 			t: t, ids: strings.Fields(ids), nodes: map[string]*simNode{}, dirs: map[string]string{},
 			isolated: map[string]bool{}, noODB: map[string]bool{}, old: map[string]bool{}, marks: map[string]string{},

@@ -19,6 +19,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/ops/backup"
@@ -282,7 +283,7 @@ type testNode struct {
 // inCluster runs a test on one node. fields are added to the schedule's spec.
 func inCluster(t *testing.T, fields string, test func(r *rig)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r := &rig{t: t, store: &memoryODB{marks: map[string]string{}}, vault: &vault{files: map[string][]byte{}}, archiver: &archiver{}}
 		r.def = odb.Definition{ID: odb.NewID(), Kind: kind, Name: "nightly"}
 		r.define(fields)

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // countingTransport accepts every request.
@@ -19,7 +21,7 @@ func (c *countingTransport) RoundTrip(*http.Request) (*http.Response, error) {
 
 func TestGeneratorTimeline(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		partner, transport := newPartner(time.Now), &countingTransport{}
 		g := newGenerator(func() string { return "http://127.0.0.1" }, partner)
 		g.client.Transport = transport

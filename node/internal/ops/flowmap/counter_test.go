@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -23,7 +24,7 @@ func trafficOf(c *Counter) map[key]api.FlowTraffic {
 
 func TestCountsLeaveTheWindow(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		c := NewCounter()
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -56,7 +56,7 @@ func TestOnlyFailedRunsThatNeedAPersonAreAFinding(t *testing.T) {
 
 func TestLargeCountsAreReadLessOften(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		for runs, want := range map[int64]int{40: 30, 100_000: 3, 10_000_000: 2} {
 			counted := countedRuns{byReason: map[string]int64{"": runs}}
 			var l ledger

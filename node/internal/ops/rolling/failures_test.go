@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/internal/platform/binstore/binstoretest"
@@ -42,7 +43,7 @@ func TestNodeFollowsMigration(t *testing.T) {
 		"unfit binary":    {binstore.Tested, "2.0.0 unfit", migrated, -1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				signer, content := binstoretest.NewSigner(t), binstoretest.Executable(binstore.Platform, c.binary)
 				store := binstore.New(t.TempDir(), signer.PublicKey)
 				b, err := store.Receive(bytes.NewReader(content), -1, signer.Sign(content))

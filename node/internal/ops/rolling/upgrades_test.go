@@ -17,7 +17,7 @@ import (
 func simulate(t *testing.T, test func(*testing.T, *simCluster)) {
 	t.Helper()
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) { test(t, newSimCluster(t, "a", "b", "c", "w")) })
+	testkit.Bubble(t, func(t *testing.T) { test(t, newSimCluster(t, "a", "b", "c", "w")) })
 }
 
 func expectText(t *testing.T, got, want string) {

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb/hostfs"
 )
@@ -91,7 +91,7 @@ func TestKeepWaits(t *testing.T) {
 	if err := os.Remove(run); err != nil {
 		t.Fatal(err)
 	}
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		f.Keep(datadir.Info, []byte("old\n"))
 		f.Keep(datadir.Info, []byte("new\n"))
 		go func() { _ = f.Run(t.Context()) }()

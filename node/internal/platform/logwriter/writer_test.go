@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/platform/logwriter"
 )
 
@@ -44,7 +45,7 @@ func lost(n int64) []byte { return fmt.Appendf(nil, "lost %d\n", n) }
 // order, then how much is missing, then what was logged since.
 func TestNobodyReads(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := &stream{gate: make(chan struct{})}
 		w := logwriter.Open(logwriter.Config{Out: s, Lost: lost})
 		const all = 10_000
@@ -81,7 +82,7 @@ func TestNobodyReads(t *testing.T) {
 // nobody up for longer than was said.
 func TestClose(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		open, stuck := &stream{gate: make(chan struct{})}, &stream{gate: make(chan struct{})}
 		close(open.gate)
 		for name, s := range map[string]*stream{"open": open, "stuck": stuck} {
@@ -107,7 +108,7 @@ func TestClose(t *testing.T) {
 // What the stream refuses is counted and told as well.
 func TestStreamFails(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := &stream{gate: make(chan struct{})}
 		close(s.gate)
 		w := logwriter.Open(logwriter.Config{Out: s, Lost: lost})

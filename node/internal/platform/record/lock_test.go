@@ -5,9 +5,9 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -60,7 +60,7 @@ func TestCanceledRequestLeavesNoLease(t *testing.T) {
 	} {
 		for cause, end := range endings {
 			for _, timeout := range []time.Duration{0, time.Second} {
-				synctest.Test(t, func(t *testing.T) {
+				testkit.Bubble(t, func(t *testing.T) {
 					ctx, cancel := end(t.Context(), delay)
 					defer cancel()
 					store := &slowLeases{latency: latency}
@@ -80,7 +80,7 @@ func TestCanceledRequestLeavesNoLease(t *testing.T) {
 
 func TestUnresponsiveODBDelaysTheCallerByOneSecond(t *testing.T) {
 	for cause, end := range endings {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			ctx, cancel := end(t.Context(), time.Minute)
 			defer cancel()
 			start := time.Now()
@@ -105,7 +105,7 @@ func TestHeldLock(t *testing.T) {
 			odb.Unavailable, 0,
 		},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			store, start := &slowLeases{holder: "other"}, time.Now()
 			c.lock.Store = store
 			err := record.WithLock(t.Context(), c.lock, func(odb.Lease) error { return nil })

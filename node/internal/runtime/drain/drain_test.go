@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 )
@@ -26,7 +26,7 @@ func begin(tracker *Tracker, task service.Task) *service.Task {
 
 func TestReport(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var tracker Tracker
 		source := begin(&tracker, service.Task{Kind: base.WorkSource, Name: "inbox"})
 		expect(t, tracker.Report(true, 0), "no running work")
@@ -56,7 +56,7 @@ func TestReport(t *testing.T) {
 
 func TestHoldIgnoresLaterLiveWork(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var tracker Tracker
 		begin(&tracker, service.Task{Kind: base.WorkSource, Name: "socket", Live: true})
 		early := begin(&tracker, service.Task{Kind: base.WorkRequest, Service: "early", Live: true})

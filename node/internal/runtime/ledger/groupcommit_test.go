@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -27,7 +28,7 @@ func (h *heldCursors) WriteCursor(_ context.Context, _ string, _ odb.Lease, entr
 
 func TestConcurrentHeadersShareAWrite(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		cursors := &heldCursors{results: make(chan error)}
 		l := New(Config{Cursors: cursors, Now: time.Now})
 		l.fence.Term = 1

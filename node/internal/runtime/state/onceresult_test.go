@@ -9,7 +9,6 @@ import (
 	"math"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -49,7 +48,7 @@ func TestOnceResultNotStored(t *testing.T) {
 		{&endFails{kind: odb.Internal, times: 1}, "odb.away"},
 		{&endFails{kind: odb.Conflict, times: 1}, "once.taken"},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			var log bytes.Buffer
 			s := state.New(state.Config{Node: "a", Store: tc.store, Log: slog.New(slog.NewTextHandler(&log, nil))})
 			(&rig{t, s.Operations()}).do(func(c *sdk.Ctx) {

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -38,7 +38,7 @@ func (r *renewedLease) fail(err error) time.Duration {
 }
 
 func TestClaimOfALongCallEndsWithItsOwner(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		lease := &renewedLease{}
 		c := &Claim{store: New(Config{Leases: lease})}
 		claimed, stop, err := c.KeepAlive(t.Context())

@@ -5,8 +5,8 @@ import (
 	"context"
 	"fmt"
 	"testing"
-	"testing/synctest"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/storage/kv/embedded"
 )
 
@@ -31,7 +31,7 @@ func (l slowLink) Keys(_ context.Context, prefix, after string, limit int) (keys
 }
 
 func TestExportOverSlowLink(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		data, err := embedded.Open(embedded.Config{})
 		if err != nil {
 			t.Fatal(err)

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -191,7 +191,7 @@ func TestLinkSwap(t *testing.T) {
 // once that it is away.
 func TestLinkOpensWithPatience(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var log logLines
 		var tries atomic.Int64
 		var opened atomic.Bool

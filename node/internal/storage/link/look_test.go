@@ -6,9 +6,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -60,7 +60,7 @@ func TestLookAsksAgain(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				s := &wornStore{old: tc.old, anew: tc.anew}
 				l := New("postgres://u@h/d", slog.New(slog.DiscardHandler), func(context.Context, string) (odb.Store, error) { return s, nil })
 				if err := l.Open(t.Context()); err != nil {

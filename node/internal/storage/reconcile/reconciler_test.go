@@ -6,9 +6,9 @@ import (
 	"log/slog"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/odb"
 )
@@ -91,7 +91,7 @@ func start(t *testing.T, s *source, managers ...reconcile.Manager) *reconcile.Re
 // A change is applied immediately for its writer. A failed Apply is retried until it succeeds, and
 // then no more.
 func TestFollows(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, good, bad := &source{revision: 1}, &fakeManager{}, &fakeManager{failure: "the port is in use"}
 		r := start(t, s, bad, good)
 		time.Sleep(1500 * time.Millisecond)
@@ -119,7 +119,7 @@ func TestFollows(t *testing.T) {
 // During an ODB outage the last configuration stays active, no caller waits for a new one, and
 // failed definitions are still retried.
 func TestOutage(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, p := &source{revision: 7}, &fakeManager{failure: "no package"}
 		r := start(t, s, p)
 		time.Sleep(1500 * time.Millisecond)

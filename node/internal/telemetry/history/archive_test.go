@@ -138,7 +138,7 @@ func ask(t *testing.T, nodes []*node, q history.Query) history.Range {
 func TestEachCallOnce(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r, dir := newRedis(t), t.TempDir()
 		own := &link{redis: r}
 		nodes := []*node{startNode(t, r, "a", dir), startNode(t, r, "b", dir), startNode(t, own, "c", dir)}
@@ -223,7 +223,7 @@ func TestLongRedisOutage(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Sequential(t)
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r := newRedis(t)
 		r.set(true, false)
 		n := startNode(t, r, "a", t.TempDir())

@@ -10,6 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
@@ -41,7 +42,7 @@ func TestStopUnderTraffic(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			synctest.Test(t, func(t *testing.T) { stopUnderTraffic(t, c.latency, c.flushed) })
+			testkit.Bubble(t, func(t *testing.T) { stopUnderTraffic(t, c.latency, c.flushed) })
 		})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/telemetry/stats"
 )
 
@@ -66,7 +67,7 @@ func TestMergeIsWhatOneWouldHaveCounted(t *testing.T) {
 // begin anew.
 func TestLastMinute(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r := recorder(t, nil)
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -42,7 +41,7 @@ func TestMemoryIsReservedByExpansion(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				var running atomic.Int32
 				slow := svc{name: "slow", handle: func(context.Context, *service.Call) ([]byte, error) {
 					defer running.Add(-1)

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -113,7 +112,7 @@ func direct(m http.Handler, path, remote, auth string) *httptest.ResponseRecorde
 
 func TestRateLimit(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		c := newChain(t, service.Compiled("test", show),
 			define("security", "ann", `{"type":"basic","username":"ann","password":{"ref":"env:PW"}}`),
 			define("security", "eve", `{"type":"basic","username":"eve","password":{"ref":"env:PW"}}`),
@@ -299,7 +298,7 @@ func TestBodiesThatAreNotSent(t *testing.T) {
 // deadline must not end the request.
 func TestDeadlineOfBodyEndsWithIt(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		_, ln := servePipes(t, newChain(t, service.Compiled("test", input), ch("a", `"method":"POST","path":"/a","service":"input","timeout":"100ms"`)))
 		c := ln.dial()
 		defer c.Close()

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -104,7 +103,7 @@ func TestRejectionReachesClientThatSendsFirst(t *testing.T) {
 // before it is read.
 func TestBodiesShareMemory(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var log strings.Builder // written while the channel is applied, and read after it
 		c, _ := newChainWith(t, channel.Config{BodyMemory: 4 << 20, Log: slog.New(slog.NewTextHandler(&log, nil))}, service.Compiled("test", input),
 			ch("a", `"method":"POST","path":"/a","service":"input","max_body":"50MiB"`))

@@ -83,7 +83,7 @@ func TestBatchBoundaries(t *testing.T) {
 		"fixed width": {`,"body":"fixed","file":{"settle":"0s","batch":2,"columns":"n:2-4"}`, "X007Y\n", []string{"0 last [7]"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				dir, i := t.TempDir(), &importer{}
 				start(t, "a", dir, typed{i}, c.settings)
 				write(t, filepath.Join(dir, "a.csv"), c.content)
@@ -100,7 +100,7 @@ func TestBatchBoundaries(t *testing.T) {
 // Each batch has its own attempts, and a resend continues at the batch that failed.
 func TestFailedBatchIsContinued(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{do: func(c *service.Call) error {
 			if c.Message.Attempt == 1 {
 				return errors.New("try again")
@@ -135,7 +135,7 @@ func TestFailedBatchIsContinued(t *testing.T) {
 // A stopping node finishes its batch and returns the file; another node continues.
 func TestAnotherNodeContinues(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{do: func(*service.Call) error {
 			time.Sleep(4 * time.Second)
 			return nil
@@ -173,7 +173,7 @@ func TestJournalIsVerified(t *testing.T) {
 		"crash in the work": {"n\n1\n2\n3\n4\n5\n", "", "work/a/orders", all[1:]},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				dir, i := t.TempDir(), &importer{do: failAt(1)}
 				n := start(t, "a", dir, typed{i}, inBatches)
 				write(t, filepath.Join(dir, "a.csv"), "n\n1\n2\n3\n4\n5\n")
@@ -202,7 +202,7 @@ func TestJournalIsVerified(t *testing.T) {
 
 // Batches that were read with another decimal mark are repeated, under an ID of their own.
 func TestChangedNotationRestartsFile(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{}
 		n := start(t, "a", dir, typed{i}, inBatches)
 		write(t, filepath.Join(dir, "a.csv"), "n\n1.000\n2\n3.500\n")
@@ -225,7 +225,7 @@ func TestChangedNotationRestartsFile(t *testing.T) {
 
 // A resend that a stopping node interrupts is continued without another resend.
 func TestInterruptedResendContinues(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{do: failAt(0)}
 		n := start(t, "a", dir, typed{i}, inBatches)
 		write(t, filepath.Join(dir, "a.csv"), "n\n1\n2\n3\n")
@@ -273,7 +273,7 @@ func TestFileFails(t *testing.T) {
 		"blank":            {`,"file":{"settle":"0s"}`, "\ufeff\r\n", 0, []string{"empty_file"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				dir, i := t.TempDir(), &importer{}
 				start(t, "a", dir, typed{i}, c.settings)
 				write(t, filepath.Join(dir, "a.csv"), c.content)
@@ -303,7 +303,7 @@ func TestWholeFiles(t *testing.T) {
 		"lines":            {`,"body":"lines"`, "", "a", "x\r\ny", `["x","y"]`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				dir, i := t.TempDir(), &importer{}
 				start(t, "a", dir, i, c.settings+`,"file":{"settle":"0s"`+c.rules+`}`)
 				for _, ignored := range []string{"o.csv~", "o.csv.partial", "~$o.csv"} {
@@ -323,7 +323,7 @@ func TestWholeFiles(t *testing.T) {
 }
 
 func TestFileAsBlob(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		content, got := strings.Repeat("\xff", 2<<20), ""
 		dir, i := t.TempDir(), &importer{do: func(c *service.Call) error {
 			var blob service.Blob

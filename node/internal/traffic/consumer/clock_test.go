@@ -4,15 +4,15 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
 )
 
 func TestTimesFollowTheClustersClock(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		now := func() time.Time { return time.Now().Add(-48 * time.Hour) }
 		s, b, seen := newStore("right", "ahead"), &broker{}, make(chan time.Time, 1)
 		h := &handler{do: func(_ context.Context, c *service.Call) error {

@@ -3,9 +3,9 @@ package consumer_test
 import (
 	"context"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
@@ -25,7 +25,7 @@ func (slowLetters) Put(ctx context.Context, _ odb.Named[*odb.ChannelSpec], d *co
 }
 
 func TestLargeDeadLetterGetsMoreTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{adjust: func(d *connector.Delivery) {
 			d.Body, d.Fault = make([]byte, 16<<20), service.Errorf(413, service.CodeTooLarge, "too large")
 		}}

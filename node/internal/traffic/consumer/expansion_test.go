@@ -7,16 +7,16 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
 	"signalbox.internal/node/service"
 )
 
 // Each workbook has about 1 KiB, but its rows need most of the node's budget of 1 MiB.
 func TestWorkbooksWaitForMemory(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var running atomic.Int32
 		dir, i := t.TempDir(), &importer{do: func(*service.Call) error {
 			defer running.Add(-1)

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/prometheus/common/expfmt"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
@@ -23,7 +24,7 @@ func TestFrozenAndPanickingSources(t *testing.T) {
 	for _, call := range []string{"Receive", "Probe", "Settle", "Close", "Next"} {
 		for _, fault := range []string{"freezes", "panics"} {
 			t.Run(call+" "+fault, func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) {
+				testkit.Bubble(t, func(t *testing.T) {
 					thaw, b, h := make(chan struct{}), &broker{}, &handler{}
 					b.hook = func(_ context.Context, current string) error {
 						switch {
@@ -67,7 +68,7 @@ func TestFrozenAndPanickingSources(t *testing.T) {
 }
 
 func TestReconnectsWithBackoff(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var tries atomic.Int64
 		b := &broker{hook: func(context.Context, string) error {
 			tries.Add(1)
@@ -86,7 +87,7 @@ func TestReconnectsWithBackoff(t *testing.T) {
 }
 
 func TestLateSourceIsClosed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var first atomic.Bool
 		b := &broker{hook: func(_ context.Context, call string) error {
 			if call == "Receive" && !first.Swap(true) {
@@ -103,7 +104,7 @@ func TestLateSourceIsClosed(t *testing.T) {
 }
 
 func TestDrainWithFrozenSource(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		thaw, b := make(chan struct{}), &broker{prefetch: 100}
 		defer close(thaw)
 		b.publish("a", "1", "2", "3")
@@ -119,7 +120,7 @@ func TestDrainWithFrozenSource(t *testing.T) {
 }
 
 func TestDeadLetterIsStoredBeforeTheAcknowledgement(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, b, h := newStore("n"), &broker{}, failing()
 		r := run(t, "n", s, b, h, `,"attempts":2`)
 		r.link.cut.Store(true)
@@ -145,7 +146,7 @@ func TestDeadLetterIsStoredBeforeTheAcknowledgement(t *testing.T) {
 }
 
 func TestFaultyDeliveryIsDeadImmediately(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, h := &broker{adjust: func(d *connector.Delivery) { d.Fault = service.Errorf(500, "undecodable", "bad frame") }}, &handler{}
 		b.publish("", "1")
 		run(t, "n", newStore("n"), b, h, "")
@@ -156,7 +157,7 @@ func TestFaultyDeliveryIsDeadImmediately(t *testing.T) {
 }
 
 func TestBodyAsBlob(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{}
 		b.publish("", "abc")
 		run(t, "n", newStore("n"), b, &handler{do: func(_ context.Context, c *service.Call) error {
@@ -171,7 +172,7 @@ func TestBodyAsBlob(t *testing.T) {
 }
 
 func TestChangesRestartTheChannel(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{}
 		r := run(t, "n", newStore("n"), b, &handler{}, "")
 		for i, step := range []struct {
@@ -199,7 +200,7 @@ func (feed) Type() string      { return "websocket" }
 func (feed) Transport() string { return "websocket" }
 
 func TestChangedSecurityRestartsTheChannel(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{}
 		r := run(t, "n", newStore("n"), feed{b}, &handler{}, "")
 		for i, header := range []string{"X-Key", "X-Key", "X-Other"} {
@@ -213,7 +214,7 @@ func TestChangedSecurityRestartsTheChannel(t *testing.T) {
 }
 
 func TestMetrics(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{prefetch: 3}
 		b.publish("", "1", "2", "3", "4", "5", "6")
 		r := run(t, "n", newStore("n"), b, slow(20*time.Second), "")

@@ -4,8 +4,9 @@ import (
 	"strconv"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 func wantGaps(t *testing.T, r *rig, want ...string) {
@@ -18,7 +19,7 @@ func wantGaps(t *testing.T, r *rig, want ...string) {
 }
 
 func TestGapOutlivesItsNodeAndAnOutage(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, b := newStore("a", "b"), &broker{}
 		finder := run(t, "a", s, b, slow(0), "")
 		pass(time.Second)
@@ -46,7 +47,7 @@ func TestGapOutlivesItsNodeAndAnOutage(t *testing.T) {
 }
 
 func TestSharedCursorLosesNoUpdate(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, b := newStore("a", "b"), &broker{}
 		run(t, "a", s, b, slow(0), "")
 		run(t, "b", s, b, slow(0), "")

@@ -10,11 +10,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/service"
 )
 
 func TestFilesOfADeadNodeAreReported(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		for _, name := range []string{"dead/orders/x.csv", "b/orders/y.csv", "dead/other/z.csv"} {
 			write(t, filepath.Join(dir, "work", name), "a\n1\n")
@@ -36,7 +37,7 @@ func TestFilesOfADeadNodeAreReported(t *testing.T) {
 
 // A file that makes the service invoke an unknown service fails instead of waiting forever.
 func TestUnknownNestedServiceBlocksNoFile(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		i := &importer{do: func(c *service.Call) error {
 			if strings.Contains(string(c.Input), "unknown") {
@@ -54,7 +55,7 @@ func TestUnknownNestedServiceBlocksNoFile(t *testing.T) {
 
 // A status that the service sets without failing decides where the file goes.
 func TestErrorStatusFailsFile(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		i := &importer{do: func(c *service.Call) error {
 			_, err := fmt.Sscanf(string(c.Input), `[{"status":"%d"}]`, &c.Reply.Status)

@@ -179,7 +179,7 @@ func wantCalls(t *testing.T, i *importer, want ...string) {
 // A file that is still being written is taken once and whole; others are left alone.
 func TestFilesAreConsumedWhole(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{}
 		start(t, "a", dir, i, `,"file":{"pattern":"ORD*.csv","settle":"5s","every":"1s"}`)
 		path, text := filepath.Join(dir, "ord-1.csv"), "no;n\n"
@@ -209,7 +209,7 @@ func TestFilesAreConsumedWhole(t *testing.T) {
 }
 
 func TestAttempts(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		var times []time.Time // of one call after the other
 		i := &importer{do: func(c *service.Call) error {
@@ -237,7 +237,7 @@ func TestAttempts(t *testing.T) {
 // What the service rejects, and what no attempt is left for, is moved aside with the reason,
 // and can be put back.
 func TestFailures(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		i := &importer{do: func(c *service.Call) error {
 			if strings.Contains(string(c.Input), "bad") {
@@ -279,7 +279,7 @@ func TestFailures(t *testing.T) {
 
 // What the node has no memory for goes to those that failed; its service can read it in parts.
 func TestLargeFiles(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		for body, want := range map[string]string{"text": "failed/x.txt", "none": "done/DAY/x.txt"} {
 			dir := t.TempDir()
 			n := start(t, "a", dir, &importer{}, `,"max_body":"1GiB","file":{"settle":"0s"},"body":"`+body+`"`)
@@ -297,7 +297,7 @@ func TestLargeFiles(t *testing.T) {
 // A node that was killed finds the files that it had.
 func TestKilledNode(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{}
 		write(t, filepath.Join(dir, "work/a/orders/x.csv"), "a\n1\n")
 		write(t, filepath.Join(dir, "work/b/orders/y.csv"), "a\n2\n")
@@ -311,7 +311,7 @@ func TestKilledNode(t *testing.T) {
 // Two nodes share the files of one folder: each is taken once.
 func TestTwoNodes(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{}
 		for _, name := range []string{"a", "b"} {
 			start(t, name, dir, i, `,"max_in_flight":4,"file":{"settle":"1s"}`)
@@ -333,7 +333,7 @@ func TestTwoNodes(t *testing.T) {
 // A file whose name is still being worked on waits, and costs no more looks than others.
 func TestSameNameAgain(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		i := &importer{do: func(*service.Call) error { time.Sleep(30 * time.Second); return nil }}
 		start(t, "a", dir, i, `,"max_in_flight":2,"file":{"settle":"0s"}`)
@@ -347,7 +347,7 @@ func TestSameNameAgain(t *testing.T) {
 
 // While the service is disabled, or the node in maintenance, files wait and lose no attempt.
 func TestFilesWait(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{}
 		n := start(t, "a", dir, i, `,"attempts":1,"file":{"settle":"0s"}`)
 		n.serve(true)
@@ -377,7 +377,7 @@ func TestFilesWait(t *testing.T) {
 // A node that stops lets a call end, and puts back what waits for another attempt.
 func TestStop(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		i := &importer{do: func(c *service.Call) error {
 			if strings.Contains(string(c.Input), "slow") {
@@ -401,7 +401,7 @@ func TestStop(t *testing.T) {
 // A node that goes into maintenance and cannot return a claimed file reports it: no other node
 // gets it.
 func TestFailedReturnIsReported(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		n := start(t, "a", dir, &importer{do: func(*service.Call) error { return errors.New("broken") }}, `,"backoff":"1h","file":{"settle":"0s"}`)
 		write(t, filepath.Join(dir, "x.csv"), "a\n1\n")
@@ -420,7 +420,7 @@ func TestFailedReturnIsReported(t *testing.T) {
 
 // A definition that cannot work says so.
 func TestWrongConnection(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		n := start(t, "a", t.TempDir(), &importer{}, "")
 		specs := connectortest.Specs{"service/orders.import": serviceSpec, "channel/orders": "{" + strings.Replace(channelSpec, "inbox", "crm", 1) + "}", "crm": connectortest.HTTPSpec("http://127.0.0.1:1", "")}
 		n.Apply(t.Context(), connectortest.Snapshot(t, specs))

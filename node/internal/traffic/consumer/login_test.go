@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
@@ -130,7 +131,7 @@ func TestRejectedLoginIsDelayed(t *testing.T) {
 	} {
 		for connection, do := range map[string]func(context.Context, *service.Call) error{"broker": nil, "target": sending} {
 			t.Run(name+"/"+connection, func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) {
+				testkit.Bubble(t, func(t *testing.T) {
 					r, g := runRejected(t, connection, &handler{do: do})
 					pass(4 * time.Minute)
 					g.wantFailures(t, 0, 1, 3)
@@ -147,7 +148,7 @@ func TestRejectedLoginIsDelayed(t *testing.T) {
 }
 
 func TestLoginDelayGrowsToItsLimit(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		_, g := runRejected(t, "broker", &handler{})
 		pass(95 * time.Minute)
 		g.wantFailures(t, 0, 1, 3, 7, 15, 31, 61, 91)
@@ -155,7 +156,7 @@ func TestLoginDelayGrowsToItsLimit(t *testing.T) {
 }
 
 func TestOnlyManualPingsSkipTheLoginDelay(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r, g := runRejected(t, "broker", &handler{})
 		pass(10 * time.Second)
 		r.box.Must("outgoing.ping", `{"connection":"broker"}`)
@@ -170,7 +171,7 @@ func TestOnlyManualPingsSkipTheLoginDelay(t *testing.T) {
 
 // Some servers delay their rejections more each time, until the client times out.
 func TestLoginDelayOutlastsTimeouts(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r, g := runRejected(t, "broker", &handler{})
 		pass(10 * time.Second)
 		g.set("new", connector.AtStep(connector.StepLogin, errors.New("no response")))
@@ -191,7 +192,7 @@ func TestRejectedLoginIsTheCause(t *testing.T) {
 		return err
 	}
 	for connection, do := range map[string]func(context.Context, *service.Call) error{"broker": nil, "target": sending} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			r, _ := runRejected(t, connection, &handler{do: do})
 			pass(30 * time.Second)
 			r.wantCause(base.CauseLoginRejected, "connection", connection)

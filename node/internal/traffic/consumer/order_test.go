@@ -20,7 +20,7 @@ import (
 )
 
 func TestKeysRunInParallelAndInOrder(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, h := &broker{prefetch: 5}, slow(time.Second)
 		b.publish("a", "a1", "a2", "a3")
 		b.publish("b", "b1", "b2", "b3", "b4")
@@ -36,7 +36,7 @@ func TestKeysRunInParallelAndInOrder(t *testing.T) {
 }
 
 func TestOneWorkerPreservesOrderAcrossKeys(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, h := &broker{prefetch: 10}, slow(time.Second)
 		b.publish("a", "1", "2")
 		b.publish("", "3")
@@ -49,7 +49,7 @@ func TestOneWorkerPreservesOrderAcrossKeys(t *testing.T) {
 }
 
 func TestPrefetchedBytesAreLimited(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		body := []byte(strconv.Quote(strings.Repeat("x", 1<<20-2)))
 		b := &broker{prefetch: 1000, adjust: func(d *connector.Delivery) { d.Body = body }}
 		b.publish("", slices.Repeat([]string{"x"}, 100)...)
@@ -63,7 +63,7 @@ func TestPrefetchedBytesAreLimited(t *testing.T) {
 
 // Revoked messages are returned although all workers are busy, and a running call finishes.
 func TestRevoked(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		revoked := make(chan struct{})
 		b, h := &broker{prefetch: 10, adjust: func(d *connector.Delivery) { d.Revoked = revoked }}, slow(10*time.Second)
 		b.publish("a", "a1", "a2")
@@ -94,7 +94,7 @@ func TestLostMessageCancelsItsCall(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				b := &broker{adjust: lose}
 				b.publish("", "1")
 				r := run(t, "n", newStore("n"), b, slow(10*time.Second), `,"attempts":1`)
@@ -109,7 +109,7 @@ func TestLostMessageCancelsItsCall(t *testing.T) {
 }
 
 func TestSuccessorsOfARevokedMessageWaitForIt(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		revoked, first := make(chan struct{}), sync.Once{}
 		b := &broker{prefetch: 10, adjust: func(d *connector.Delivery) { first.Do(func() { d.Revoked = revoked }) }}
 		h := &handler{do: func(context.Context, *service.Call) error {
@@ -130,7 +130,7 @@ func TestSuccessorsOfARevokedMessageWaitForIt(t *testing.T) {
 }
 
 func TestExtendAndFailed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var extended, failed atomic.Int64
 		b := &broker{adjust: func(d *connector.Delivery) {
 			d.Attempt, d.ExtendEvery = 2, 10*time.Second
@@ -235,7 +235,7 @@ func TestOrderAndSettlementProperty(t *testing.T) {
 	}
 	for range rounds {
 		rng := rand.New(rand.NewPCG(seeds.Uint64(), 0))
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			h := &history{t: t, rng: rng, limit: 1 + rng.IntN(6), running: map[string]bool{}, finished: map[string]bool{}, next: map[string]int{}, revoke: make(chan struct{})}
 			b := &broker{prefetch: rng.IntN(20), adjust: h.adjust}
 			var rebalanced atomic.Bool

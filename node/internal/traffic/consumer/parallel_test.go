@@ -32,7 +32,7 @@ func wantIndexes(t *testing.T, i *importer, want ...int) {
 }
 
 func TestParallelBatchesOverlap(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		release := make(chan struct{})
 		dir, i := t.TempDir(), &importer{do: func(c *service.Call) error {
 			if index := c.Message.Batch.Index; index == 0 || index == 4 {
@@ -59,7 +59,7 @@ func TestParallelBatchesOverlap(t *testing.T) {
 // A stopping node finishes the running batches, and the next node repeats none of them.
 func TestParallelBatchesDrain(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{do: func(c *service.Call) error {
 			time.Sleep(time.Duration(9-c.Message.Batch.Index) * time.Second)
 			return nil
@@ -79,7 +79,7 @@ func TestParallelBatchesDrain(t *testing.T) {
 // Each batch needs most of the memory for bodies, so the others are waiting for it when the node stops.
 func TestParallelBatchesStartInOrder(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		release := make(chan struct{})
 		dir, i := t.TempDir(), &importer{do: func(c *service.Call) error {
 			if c.Message.Batch.Index == 1 {
@@ -105,7 +105,7 @@ func TestParallelBatchesStartInOrder(t *testing.T) {
 // The file fails with the error of its earliest failed batch, after the running ones have returned.
 func TestParallelBatchFails(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir := t.TempDir()
 		i := &importer{do: func(c *service.Call) error {
 			switch c.Message.Batch.Index {
@@ -133,7 +133,7 @@ func TestParallelBatchFails(t *testing.T) {
 
 // The message log must show the file as failed, although that attempt started before the retries of batch 0.
 func TestEarlyFailureIsLoggedLast(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{do: func(c *service.Call) error {
 			switch {
 			case c.Message.Batch.Index == 1:
@@ -155,7 +155,7 @@ func TestEarlyFailureIsLoggedLast(t *testing.T) {
 }
 
 func TestParallelBatchesStopAtBadRecord(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{}
 		write(t, filepath.Join(dir, "a.csv"), "n\n0\n1\nx\n3\n4\n")
 		start(t, "a", dir, typed{i}, inParallel)
@@ -178,7 +178,7 @@ func TestParallelBatchesMatchSequential(t *testing.T) {
 	}
 	run := func(content string, parallel int) (batches map[int]string, report string) {
 		batches = map[int]string{}
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			dir, faults, running := t.TempDir(), 3*min(parallel-1, 2), 0
 			i := &importer{do: func(c *service.Call) error {
 				b := c.Message.Batch

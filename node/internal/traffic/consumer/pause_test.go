@@ -2,9 +2,9 @@ package consumer_test
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 )
@@ -12,7 +12,7 @@ import (
 const pausing = `,"attempts":1,"pause_after":2`
 
 func TestPauseAfterDeadLettersInARow(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, b, h := newStore("n"), &broker{}, failingBad(0, errAccount)
 		b.publish("", "bad1", "good1", "bad2", "bad3", "bad4", "good2")
 		r := run(t, "n", s, b, h, pausing)
@@ -44,7 +44,7 @@ func TestPauseAfterDeadLettersInARow(t *testing.T) {
 
 func TestPauseAppliesToAllNodes(t *testing.T) {
 	for _, nodes := range []string{"all", "one"} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			s, b, h := newStore("a", "b"), &broker{}, failingBad(0, errAccount)
 			settings := pausing + `,"nodes":"` + nodes + `"`
 			second := run(t, "b", s, b, h, settings)
@@ -68,7 +68,7 @@ func TestPauseAppliesToAllNodes(t *testing.T) {
 }
 
 func TestUnreadableLettersDoNotPause(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{}
 		r := run(t, "n", newStore("n"), b, &handler{}, pausing)
 		r.link.cut.Store(true)

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/traffic/consumer"
@@ -28,7 +29,7 @@ func exclusive(t *testing.T, d time.Duration) *handler {
 }
 
 func TestSingleConsumerHandsOverOnDrain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, b, h := newStore("a", "b"), &broker{}, exclusive(t, 20*time.Second)
 		b.publish("", "1", "2")
 		first := run(t, "a", s, b, h, `,"nodes":"one"`)
@@ -51,7 +52,7 @@ func TestSingleConsumerHandsOverOnDrain(t *testing.T) {
 }
 
 func TestWorkStopsBeforeTheLeaseEnds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, b, h := newStore("a", "b"), &broker{single: true}, exclusive(t, 50*time.Second)
 		b.publish("", "1")
 		first := run(t, "a", s, b, h, "")
@@ -82,7 +83,7 @@ func TestWorkStopsBeforeTheLeaseEnds(t *testing.T) {
 }
 
 func TestOnlyNodeNeedsNoLease(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, b, h := newStore("a"), &broker{single: true}, exclusive(t, 30*time.Second)
 		first := run(t, "a", s, b, h, "")
 		first.link.cut.Store(true)
@@ -108,7 +109,7 @@ func TestOnlyNodeNeedsNoLease(t *testing.T) {
 }
 
 func TestNamedNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s, b := newStore("a", "b"), &broker{}
 		first, second := run(t, "a", s, b, &handler{}, `,"nodes":"b"`), run(t, "b", s, b, &handler{}, `,"nodes":"b"`)
 		pass(time.Minute)
@@ -124,7 +125,7 @@ func TestNamedNode(t *testing.T) {
 }
 
 func TestExpectEvery(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		const settings, overdue = `,"expect_every":"10m","nodes":"a"`, "but one is expected every 10m"
 		s, b := newStore("a", "b"), &broker{}
 		first, second := run(t, "a", s, b, &handler{}, settings), run(t, "b", s, b, &handler{}, settings)

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -17,7 +16,7 @@ import (
 // withDeadFile runs a test on a node where a.csv has failed; c is a call that resends it.
 func withDeadFile(t *testing.T, test func(t *testing.T, n *node, c *service.Call)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		i := &importer{do: func(*service.Call) error { return errors.New("broken") }}
 		n := start(t, "a", t.TempDir(), i, `,"attempts":1,"file":{"settle":"0s"}`)
 		write(t, filepath.Join(n.folder, "a.csv"), "no\n1\n")

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -15,7 +14,7 @@ import (
 
 func TestRejectedMessageIsStoredOnce(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		const settings = `,"body":"hl7","file":{"settle":"0s","batch":1,"bad_records":"reject"}`
 		dir, i := t.TempDir(), &importer{do: func(*service.Call) error {
 			time.Sleep(4 * time.Second)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
@@ -32,7 +32,7 @@ var errAccount = errors.New("no account for DE02")
 func TestRetriesDoNotStopOtherKeys(t *testing.T) {
 	for name, failure := range map[string]time.Duration{"fast failures": 0, "slow failures": 10 * time.Second} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				b, h := &broker{prefetch: 100}, failingBad(failure, errAccount)
 				for key := range strings.SplitSeq("abcdefgh", "") {
 					b.publish(key, "bad-"+key)
@@ -53,7 +53,7 @@ func TestRetriesDoNotStopOtherKeys(t *testing.T) {
 }
 
 func TestDelayedMessageKeepsItsBackoff(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{prefetch: 10}
 		b.publish("a", "bad")
 		run(t, "n", newStore("n"), b, failingBad(0, errAccount), `,"max_in_flight":2`)
@@ -72,7 +72,7 @@ func TestRetriesThatKeepTheirWorker(t *testing.T) {
 		err      error
 	}{"one worker": {`,"backoff":"1m"`, errAccount}, "requested delay": {`,"max_in_flight":2`, throttled}} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				b := &broker{prefetch: 10}
 				b.publish("", "bad1", "bad2", "good")
 				r := run(t, "n", newStore("n"), b, failingBad(0, c.err), c.settings)
@@ -86,7 +86,7 @@ func TestRetriesThatKeepTheirWorker(t *testing.T) {
 
 func TestDelayedMessagesAreReturned(t *testing.T) {
 	for _, cause := range []string{"revoked", "drained"} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			revoked := make(chan struct{})
 			b := &broker{prefetch: 10, adjust: func(d *connector.Delivery) { d.Revoked = revoked }}
 			b.publish("a", "bad", "successor")
@@ -104,7 +104,7 @@ func TestDelayedMessagesAreReturned(t *testing.T) {
 }
 
 func TestStalledChannelGivesTheReason(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{prefetch: 3}
 		b.publish("", "bad1", "bad2", "bad3", "good")
 		r := run(t, "n", newStore("n"), b, failingBad(0, errAccount), `,"max_in_flight":2,"attempts":10`)

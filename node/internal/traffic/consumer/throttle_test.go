@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -118,7 +117,7 @@ func TestThrottledBacklogUsesNoAttempts(t *testing.T) {
 		"no Retry-After":      {&quota{requests: 5, window: 40 * time.Second, retryAfter: new(time.Duration)}, 49},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				r := runLimited(t, c.quota, 40, 1, waitThrottled, `,"attempts":1,"max_in_flight":8`)
 				pass(5500 * time.Millisecond)
 				r.wantPaused("crm is throttled", base.CauseThrottled, "connection", "crm")
@@ -132,7 +131,7 @@ func TestThrottledBacklogUsesNoAttempts(t *testing.T) {
 
 func TestRepeatedWritesUseAttempts(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		q := &quota{requests: 1, window: time.Minute}
 		r := runLimited(t, q, 1, 2, waitThrottled, `,"attempts":3`)
 		pass(time.Hour)
@@ -142,7 +141,7 @@ func TestRepeatedWritesUseAttempts(t *testing.T) {
 }
 
 func TestHoldSparesOtherPartners(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		q := &quota{requests: 5, used: 5, window: time.Hour, resets: time.Now().Add(time.Hour)}
 		r := runLimited(t, q, 5, 1, waitThrottled, `,"attempts":1,"max_in_flight":2`)
 		pass(10500 * time.Millisecond)
@@ -158,7 +157,7 @@ func TestHoldSparesOtherPartners(t *testing.T) {
 
 func TestMaxWaitBoundsThrottling(t *testing.T) {
 	for window, want := range map[time.Duration]string{time.Second: "1 done", time.Hour: "1 dead"} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			q := &quota{requests: 1, window: window, retryAfter: new(365 * 24 * time.Hour)}
 			r := runLimited(t, q, 2, 1, waitThrottled, `,"attempts":2,"max_wait":"1m"`)
 			pass(59 * time.Second)
@@ -173,7 +172,7 @@ func TestMaxWaitBoundsThrottling(t *testing.T) {
 }
 
 func TestThrottledMessageIsReturnedOnStop(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r := runLimited(t, &quota{window: time.Hour}, 1, 1, waitThrottled, `,"attempts":1`)
 		pass(time.Minute)
 		r.stop()
@@ -183,7 +182,7 @@ func TestThrottledMessageIsReturnedOnStop(t *testing.T) {
 
 func TestRateLimitRestartsNoServiceAndStarvesNoCaller(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		q := &quota{requests: 1, window: time.Second}
 		r := runLimited(t, q, 100, 3, `,"rate_limit":{"requests":1}`, `,"max_in_flight":100`)
 		pass(time.Minute)
@@ -201,7 +200,7 @@ func TestRateLimitRestartsNoServiceAndStarvesNoCaller(t *testing.T) {
 
 func TestRateLimitBeyondTheDeadlineRepeatsNoWrite(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		q := &quota{requests: 1, window: time.Minute}
 		r := runLimited(t, q, 1, 2, `,"rate_limit":{"requests":1,"per":"1m"}`, "")
 		pass(10 * time.Minute)
@@ -212,7 +211,7 @@ func TestRateLimitBeyondTheDeadlineRepeatsNoWrite(t *testing.T) {
 
 func TestRequestedDelayIsBoundedByMaxWait(t *testing.T) {
 	for ms, want := range map[float64]time.Duration{3_600_000: time.Hour, 1e300: 2 * time.Hour, -5: time.Second} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			err := &service.Error{Status: 429, Code: "throttled", Details: map[string]any{"retry_after_ms": ms}}
 			b, h := &broker{}, &handler{do: func(context.Context, *service.Call) error { return err }}
 			b.publish("", "1")
@@ -226,7 +225,7 @@ func TestRequestedDelayIsBoundedByMaxWait(t *testing.T) {
 }
 
 func TestLongWaitForARateLimitIsReported(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r := runLimited(t, &quota{requests: 1, window: time.Minute}, 2, 1, `,"rate_limit":{"requests":1,"per":"10m"}`, "")
 		pass(time.Minute)
 		r.wantPaused("rate_limit", base.CauseRateLimited)

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -30,7 +29,7 @@ func TestInterruptedWriteIsNotRepeated(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				s, b := newStore("a", "b"), &broker{single: true}
 				h := &handler{do: func(ctx context.Context, c *service.Call) error {
 					c.BeginWrite("plc")
@@ -61,7 +60,7 @@ func TestInterruptedWriteIsNotRepeated(t *testing.T) {
 }
 
 func TestResolvedWriteIsRetried(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, h := &broker{}, &handler{do: func(_ context.Context, c *service.Call) error {
 			c.BeginWrite("plc")()
 			return errors.New("the device is busy")
@@ -87,7 +86,7 @@ func TestUnconfirmedBatchFailsItsFile(t *testing.T) {
 		"node stops during the wait": {inParallel + `,"backoff":"4m"`, errors.New("try again")},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				dir, i := t.TempDir(), &importer{do: func(c *service.Call) error {
 					if c.Message.Batch.Index == 0 {
 						return tc.first

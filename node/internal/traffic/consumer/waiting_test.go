@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
@@ -41,7 +42,7 @@ func TestOutagesUseNoAttempts(t *testing.T) {
 		}, 5 * time.Second, 20},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			testkit.Bubble(t, func(t *testing.T) {
 				b, h := &broker{}, forwarding(c.operation)
 				r := run(t, "n", newStore("n"), b, h, `,"attempts":1,"max_in_flight":5`)
 				c.set(r, true)
@@ -70,7 +71,7 @@ func TestOutagesUseNoAttempts(t *testing.T) {
 }
 
 func TestPoisonMessageUsesItsAttempts(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b, h := &broker{}, forwarding("partner.send")
 		b.publish("", "poison", "2")
 		run(t, "n", newStore("n"), b, h, `,"attempts":3`)
@@ -82,7 +83,7 @@ func TestPoisonMessageUsesItsAttempts(t *testing.T) {
 
 func TestOutageEndsBeforeThePing(t *testing.T) {
 	for refusals, want := range map[int64]string{1: "1 done", 100: "1 dead"} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			b, h := &broker{}, forwarding("partner.send")
 			r := run(t, "n", newStore("n"), b, h, `,"attempts":1`)
 			r.partner.refusals.Store(refusals)
@@ -96,7 +97,7 @@ func TestOutageEndsBeforeThePing(t *testing.T) {
 
 // Calls that succeed show that a connection works, even if its pings never do.
 func TestUnreliablePings(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{}
 		r := run(t, "n", newStore("n"), b, forwarding("partner.send"), `,"attempts":2,"max_in_flight":2`)
 		r.partner.unpingable.Store(true)
@@ -120,7 +121,7 @@ func TestUnreliablePings(t *testing.T) {
 
 func TestMaxWaitCountsFromPublication(t *testing.T) {
 	for setting, want := range map[string]time.Duration{"0s": time.Second, "30m": time.Second, "61m": 61 * time.Second} {
-		synctest.Test(t, func(t *testing.T) {
+		testkit.Bubble(t, func(t *testing.T) {
 			b := &broker{adjust: func(d *connector.Delivery) { d.Time = time.Now().Add(-time.Hour) }}
 			r := run(t, "n", newStore("n"), b, forwarding("partner.send"), `,"attempts":2,"max_wait":"`+setting+`"`)
 			r.partner.down.Store(true)
@@ -134,7 +135,7 @@ func TestMaxWaitCountsFromPublication(t *testing.T) {
 }
 
 func TestWaitingMessagesAreReturnedOnDrain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{}
 		r := run(t, "n", newStore("n"), b, forwarding("partner.send"), `,"attempts":1`)
 		r.partner.down.Store(true)
@@ -146,7 +147,7 @@ func TestWaitingMessagesAreReturnedOnDrain(t *testing.T) {
 }
 
 func TestRejectionDoesNotWait(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		b := &broker{}
 		r := run(t, "n", newStore("n"), b, &handler{do: func(ctx context.Context, c *service.Call) error {
 			_, _ = c.Host(ctx, "partner.send", []byte(`{"connection":"crm"}`)) // optional

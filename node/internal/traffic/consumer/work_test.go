@@ -62,7 +62,7 @@ func (s *checkpointing) stops() bool {
 // A broker may redeliver the message with another ID, and the run would then start over.
 func TestDrainDoesNotInterruptBrokerMessage(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		s := &checkpointing{requests: make(chan chan bool)}
 		defer close(s.requests)
 		f := &firehose{total: 1, settle: func(context.Context, connector.Verdict, []byte) error { return nil }}

@@ -4,9 +4,9 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 )
@@ -34,7 +34,7 @@ func promises(t *testing.T, f *Floating, id string) bool {
 // releases the address.
 func TestPromiseIsExclusive(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		f := idle()
 		time.Sleep(f.timing.leaseTTL)
 		if !f.mayAcquire() || !promises(t, f, "a") {

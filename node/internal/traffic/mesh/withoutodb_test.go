@@ -4,9 +4,9 @@ import (
 	"log/slog"
 	"net/http"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
 	"signalbox.internal/node/internal/peering/member"
@@ -24,7 +24,7 @@ func TestNodeWithoutODB(t *testing.T) {
 
 func testNodeWithoutODB(t *testing.T, profile cluster.Profile, grace time.Duration) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		views := make([]member.View, 2)
 		for i, id := range []string{"self", "other"} {
 			v := &views[i]

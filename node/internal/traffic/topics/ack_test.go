@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/topics"
 )
@@ -15,7 +15,7 @@ import (
 // three seconds after the last.
 func trickle(t *testing.T, settings string, verdicts []connector.Verdict) (depths []int64) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		c := channel(t, "c", `"name":"orders"`+settings)
 		r := newRig(t, nil, topics.Config{Poll: time.Second}, c)
 		s := r.receive(c)

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
@@ -97,7 +98,7 @@ func (g gate) Enqueue(_ context.Context, p []odb.Publication) ([]odb.Enqueued, e
 
 func TestGroupCommit(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		g := gate{batches: make(chan int), results: make(chan error)}
 		r := &rig{Manager: topics.New(topics.Config{Store: g}), t: t}
 		defer r.Close()

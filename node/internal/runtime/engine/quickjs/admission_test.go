@@ -21,7 +21,7 @@ type callers struct {
 }
 
 func inBubble(t *testing.T, test func(c *callers)) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		test(&callers{admission: admission{budget: 128 * mib}, t: t, running: map[*lane][]*ticket{}})
 	})
 }

@@ -9,13 +9,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 )
 
 // TestPace: as many scripts compute as may, first come, first served; who waits for
 // something lets another one begin, and goes on at once.
 func TestPace(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		p := quickjs.NewPace(2)
 		calls := make([]quickjs.Stride, 5)
 		order := make(chan int, len(calls))
@@ -56,7 +57,7 @@ func TestPace(t *testing.T) {
 
 // TestPaceGivenUp: a call whose time is over leaves the queue, and no place is lost.
 func TestPaceGivenUp(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		p := quickjs.NewPace(1)
 		var first, late, next quickjs.Stride
 		if err := p.Begin(t.Context(), &first); err != nil {

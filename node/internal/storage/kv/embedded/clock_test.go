@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -14,7 +13,7 @@ import (
 func TestKeysRetainTheirTTLWhenTheClockJumps(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		var offset atomic.Int64
 		cfg := Config{
 			File: filepath.Join(t.TempDir(), "redis.log"), RetainsTTL: func() bool { return true },

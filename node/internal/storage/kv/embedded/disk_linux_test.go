@@ -115,7 +115,7 @@ func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	dir := smallDisk(t)
 	cfg, filler, value := embedded.Config{File: filepath.Join(dir, "redis.log")}, filepath.Join(dir, "filler"), strings.Repeat("x", 9000)
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		d, at := open(t, cfg)
 		stop := running(t, d)
 		expect(t, d, "SET a 1", "OK")
@@ -155,7 +155,7 @@ func TestFailingDisk(t *testing.T) {
 	if err := os.Mkdir(path+".new", 0o700); err != nil {
 		t.Fatal(err)
 	}
-	synctest.Test(t, func(t *testing.T) { // the error lasts only until the retry a second later
+	testkit.Bubble(t, func(t *testing.T) { // the error lasts only until the retry a second later
 		d, at := open(t, embedded.Config{File: path})
 		stop := running(t, d)
 		expect(t, d, "SET a 1", "OK")

@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -120,7 +119,7 @@ func TestReopenRestoresData(t *testing.T) {
 func TestKilled(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	synctest.Test(t, testKilled)
+	testkit.Bubble(t, testKilled)
 }
 
 func testKilled(t *testing.T) {
@@ -146,7 +145,7 @@ func testKilled(t *testing.T) {
 func TestFollow(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	synctest.Test(t, testFollow)
+	testkit.Bubble(t, testFollow)
 }
 
 func testFollow(t *testing.T) {

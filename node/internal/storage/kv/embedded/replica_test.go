@@ -55,7 +55,7 @@ func openBytes(t *testing.T, b []byte, at *clock) (d *embedded.Data, path string
 func TestFollowerPersists(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "redis.log")
 		leader, at := open(t, embedded.Config{})
 		follower, _ := openAt(t, embedded.Config{File: path}, at)
@@ -82,7 +82,7 @@ func TestFollowerPersists(t *testing.T) {
 func TestStopAfterCopy(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "redis.log")
 		leader, at := open(t, embedded.Config{})
 		follower, _ := openAt(t, embedded.Config{File: path}, at)
@@ -106,7 +106,7 @@ func TestStopAfterCopy(t *testing.T) {
 func TestConfirmedWritesAreOnTheFollower(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		leader, at := open(t, embedded.Config{})
 		follower, _ := openAt(t, embedded.Config{}, at)
 		leader.SetRequiredNodes([]string{"n2"})

@@ -46,7 +46,7 @@ func TestOnlyRecordsThatContinueTheLogAreLoaded(t *testing.T) {
 
 func TestWritesWaitForASlowDisk(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		r := newReserve(filepath.Join(t.TempDir(), "redis.log"))
 		r.resume(0)
 		for _, succeeds := range []bool{true, false} {

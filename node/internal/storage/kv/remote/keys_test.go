@@ -5,8 +5,9 @@ import (
 	"slices"
 	"strconv"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // A server may return more keys than COUNT asks for, also in its last batch.
@@ -38,7 +39,7 @@ func TestPagesOfLargeBuckets(t *testing.T) {
 
 func TestLongScanReturnsBeforeTheDeadline(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		defer cancel()
 		_, next, err := fillPage(ctx, func(string, int) ([]string, string, error) {
