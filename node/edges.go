@@ -33,6 +33,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	n.samples = n.newSamples()
 	n.limits = limits.New()
 	n.balancer, err = n.newBalancer()
 	if err != nil {
@@ -91,6 +92,7 @@ func (n *Node) newChannels() (*channel.Manager, error) {
 		Security:   n.security,
 		Observer:   n.observer(),
 		Tracer:     n.tracer,
+		Samples:    n.messages,
 		Log:        n.log,
 		BodyMemory: n.opts.Memory.Bodies,
 		Spool:      n.spool,
@@ -113,6 +115,7 @@ func (n *Node) newIntake() (*consumer.Manager, error) {
 		Backlog:           n.topics,
 		Observer:          n.recorder,
 		Tracer:            n.tracer,
+		Samples:           n.messages,
 		Log:               n.log,
 		TempDir:           filepath.Join(n.cfg.Dir, datadir.Spool),
 		DeadLetters:       n.letters,

@@ -50,8 +50,19 @@ func (n *Node) openMessages(context.Context) error {
 			Sources:   func() failures.Sources { return n.intake },
 		},
 	})
-	n.samples = samples.New(samples.Config{})
 	return nil
+}
+
+func (n *Node) newSamples() *samples.Source {
+	return samples.New(samples.Config{
+		Node:      n.cfg.Name,
+		NodeUp:    func(name string) bool { return n.roster.IsUp(name) },
+		Snapshot:  func() *odb.Snapshot { return n.rec.Snapshot() },
+		Messages:  n.messages,
+		Channels:  n.channels,
+		Consumers: n.intake,
+		Files:     n.outgoing.Files,
+	})
 }
 
 func (n *Node) purges() purge.Store {

@@ -19,6 +19,18 @@ import (
 
 // Receive starts the source of a file channel on the named node.
 func Receive(ctx context.Context, s System, node string, channel connector.Subscription) (connector.Source, error) {
+	p, err := newPoller(s, channel)
+	if err != nil {
+		return nil, err
+	}
+	if Tracked(channel.S) {
+		return newTracker(ctx, p, node, channel)
+	}
+	return newPicker(ctx, p, node, channel)
+}
+
+// newPoller does no I/O.
+func newPoller(s System, channel connector.Subscription) (*poller, error) {
 	pattern, err := glob.Compile(DecodeName(channel.S.File.Pattern))
 	if err != nil {
 		return nil, fmt.Errorf("file.pattern: %w", err)
@@ -31,10 +43,7 @@ func Receive(ctx context.Context, s System, node string, channel connector.Subsc
 	if p.downloads == nil {
 		p.now = time.Now
 	}
-	if Tracked(channel.S) {
-		return newTracker(ctx, p, node, channel)
-	}
-	return newPicker(ctx, p, node, channel)
+	return p, nil
 }
 
 // Tracked reports whether a channel records its files in the ODB instead of moving them. Such a

@@ -82,6 +82,9 @@ type Log struct {
 	keySecret atomic.Pointer[keySecret] // nil until a message has business keys
 	decisions decisions
 
+	samples      atomic.Pointer[sampleBuffers] // nil until a configuration is applied
+	sweptSamples *sampleBuffers                // only these have files; belongs to the writer goroutine
+
 	failures         failureIndex
 	deadLetterCounts deadLetterCounts
 	countErrors      countErrors
@@ -121,6 +124,7 @@ func (l *Log) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	next := rulesOf(snap)
 	next.retainRemoved(l.rules.Load(), l.cfg.HostNow())
 	l.rules.Store(next)
+	l.applySampleRules(next)
 	return nil
 }
 
@@ -145,6 +149,7 @@ func (l *Log) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			l.flush()
+			l.flushSamples(true)
 			return nil
 		case f := <-l.tasks:
 			f()
@@ -154,6 +159,7 @@ func (l *Log) Run(ctx context.Context) error {
 			if l.reencryptKeySecret(); l.flushIsDue() {
 				l.flush()
 			}
+			l.flushSamples(false)
 			if r := l.rules.Load(); r != nil && l.cfg.Now().Sub(trimmed) > trimInterval {
 				trimmed = l.cfg.Now()
 				l.store.trim(r.retention, 0)

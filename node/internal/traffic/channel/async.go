@@ -58,6 +58,10 @@ func (x *exchange) enqueue(ctx context.Context) {
 		x.fail(p)
 		return
 	}
+	if stored.Duplicate {
+		x.capture = nil
+	}
+	x.capture.setMessageID(stored.ID)
 	out, _ := json.Marshal(stored) // a string and a boolean
 	if x.noted != nil {
 		x.noted.Output = out

@@ -38,6 +38,7 @@ func (x *exchange) readBody(m payload.Media) ([]byte, *problem.Doc) {
 		if x.noted != nil {
 			x.noted.In = x.in
 		}
+		x.capture.setBody(x.raw.data)
 		return x.raw.data, x.reserveBodyMemory(r.Context(), x.in, m.Kind)
 	}
 	limited := x.readBy(x.start.Add(e.timeout))
@@ -62,6 +63,7 @@ func (x *exchange) readBody(m payload.Media) ([]byte, *problem.Doc) {
 		x.readBy(time.Time{})
 	}
 	x.in = int64(len(body))
+	x.capture.setBody(body)
 	return body, p
 }
 

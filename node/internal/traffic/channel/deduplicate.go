@@ -96,6 +96,7 @@ func (x *exchange) skipDelivery(ctx context.Context, duplicate bool, err error) 
 }
 
 func (x *exchange) acknowledgeDuplicate(ctx context.Context) {
+	x.capture = nil
 	out, _ := json.Marshal(api.Published{ID: x.delivery.Key, Duplicate: true}) // a string and a boolean
 	if x.noted != nil {
 		x.noted.Output = out

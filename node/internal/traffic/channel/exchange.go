@@ -49,6 +49,7 @@ type exchange struct {
 	raw      *rawBody // nil unless the body was read to verify a signature
 	delivery webhook.Delivery
 	arrival  arrival
+	capture  *capture // nil unless the request can become a sample
 }
 
 // ServeHTTP finds the channel of a request and lets it answer.
@@ -99,6 +100,7 @@ func (x *exchange) end(ctx context.Context) {
 	}
 	ended := x.m.now()
 	x.endTrace(ended)
+	x.retainSample()
 	took := ended.Sub(x.start)
 	if x.m.observer != nil {
 		x.m.observer.ChannelEnd(x.e.name, x.status, took, x.in, x.out)

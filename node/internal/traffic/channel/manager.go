@@ -53,6 +53,7 @@ type Config struct {
 	Backlog  Backlog       // required for asynchronous channels
 	Observer Observer      // nil observes nothing
 	Tracer   *trace.Tracer // is told of every request; nil: nobody is
+	Samples  Samples       // nil retains none
 	// Deliveries records the signed deliveries of synchronous channels. All signed channels require it.
 	Deliveries Deliveries
 	Node       string // this node's name in those records
@@ -79,6 +80,7 @@ type Manager struct {
 	backlog  Backlog
 	observer Observer
 	tracer   *trace.Tracer
+	samples  Samples
 	log      *slog.Logger
 	now      func() time.Time
 	mu       sync.Mutex // serialises Apply
@@ -115,7 +117,7 @@ func New(cfg Config) (*Manager, error) {
 		return nil, errors.New("channel config: security is missing")
 	}
 	m := &Manager{
-		invoker: cfg.Invoker, services: cfg.Services, security: cfg.Security, observer: cfg.Observer, tracer: cfg.Tracer,
+		invoker: cfg.Invoker, services: cfg.Services, security: cfg.Security, observer: cfg.Observer, tracer: cfg.Tracer, samples: cfg.Samples,
 		log:   cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
 		takes: cfg.Takes, work: cfg.Work, sockets: newSocketSet(), deliveries: cfg.Deliveries, node: cfg.Node, mixed: cfg.Mixed,
 		backlog: cfg.Backlog, spool: cfg.Spool, now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),

@@ -53,6 +53,7 @@ func (x *exchange) serveSOAP(ctx context.Context, pathSegments []string) {
 	p := x.admit(ctx)
 	if p == nil {
 		x.describe(pathSegments)
+		x.startCapture()
 		span := x.noted.BeginAt(trace.Root, x.admitted, trace.Input)
 		p = x.inputSOAP(ctx)
 		x.noted.End(span, traceErrorOf(p))
@@ -101,6 +102,7 @@ func (x *exchange) inputSOAP(ctx context.Context) *problem.Doc {
 		x.call.Input, err = r.Input(x.e.soap.Shape(r.Service, info.Input))
 	}
 	if err == nil {
+		x.capture.setEnvelope(m)
 		return nil
 	}
 	if text := m.Storable(); text != nil && x.noted != nil {

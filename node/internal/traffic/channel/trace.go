@@ -34,6 +34,7 @@ func (m *Manager) beginTrace(e *trace.Exchange, channel string, w http.ResponseW
 // readInput builds the service's input from the request. If the request has a body, this step gets
 // its own trace span.
 func (x *exchange) readInput() *problem.Doc {
+	x.startCapture()
 	if !hasBody(x.r) {
 		return x.input()
 	}

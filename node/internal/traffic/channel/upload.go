@@ -37,7 +37,7 @@ func (x *exchange) streamUpload(read func(body io.Reader) (*problem.Doc, error))
 	}
 	limited := hasBody(x.r) && x.readBy(x.start.Add(x.e.timeout))
 	source, _ := x.openBody(limit)
-	body := &meteredReader{source: source, limit: -1}
+	body := &meteredReader{source: x.capture.tee(source), limit: -1}
 	p, err := read(body)
 	x.in = body.count
 	switch {

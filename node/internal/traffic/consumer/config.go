@@ -86,6 +86,7 @@ type Config struct {
 	PGP         pgp.Keyring // required by channels with pgp.decrypt or pgp.verify
 	Observer    Observer
 	Tracer      *trace.Tracer // records attempts; nil records none
+	Samples     Samples       // nil retains none
 	// Now is the cluster's clock, for all times that are stored or reported; nil means time.Now.
 	Now func() time.Time
 

@@ -5,9 +5,14 @@ package samples
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/traffic/channel"
+	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/rehearsals"
 	"signalbox.internal/odb"
@@ -21,8 +26,17 @@ type Services interface {
 	Validator(name string) *service.Validator
 }
 
-// Config configures a [Source].
-type Config struct{}
+// Config configures a [Source]. All fields are required.
+type Config struct {
+	Node      string // name of this node
+	NodeUp    func(name string) bool
+	Snapshot  func() *odb.Snapshot
+	Messages  *messagelog.Log
+	Channels  *channel.Manager
+	Consumers *consumer.Manager
+	// Files returns the file system of an outgoing connection, and a function that releases it.
+	Files func(connection string) (system file.System, release func(), err error)
+}
 
 // Source provides this node's samples. It is safe for concurrent use.
 type Source struct {
@@ -37,6 +51,16 @@ type Sample struct {
 	ID     string    // a correlation ID or a file name; not necessarily unique
 	Time   time.Time // when it arrived
 	Reason string    // why it cannot be rehearsed, as a rehearsals.Reason code; empty if it can
+
+	list      *listing
+	retained  *messagelog.Sample // nil for a processed file
+	processed *processedFile
+}
+
+// listing is what the samples of one call of [Source.List] share.
+type listing struct {
+	channel   odb.Named[*odb.ChannelSpec]
+	replayers sync.Map // *odb.ChannelSpec to *channel.Replayer, because loading a WSDL is slow
 }
 
 // Error is the reason why a sample cannot be replayed.
@@ -62,17 +86,42 @@ func ReasonOf(err error) string {
 //
 // Call List on every node, and set shared on exactly one, which can be any. That node adds the processed
 // files that all nodes can read. Files that only one node can read are listed by that node regardless of shared.
-func (s *Source) List(_ context.Context, _ string, _ bool, p content.Permission) (list []Sample, reason string, err error) {
-	return nil, rehearsals.ReasonNoSamples, p.Require("list samples")
+func (s *Source) List(ctx context.Context, name string, shared bool, p content.Permission) (list []Sample, reason string, err error) {
+	if err := p.Require("list samples"); err != nil {
+		return nil, "", err
+	}
+	d, found := s.findChannel(name)
+	switch {
+	case !found:
+		return nil, rehearsals.ReasonNoSamples, nil
+	case s.cfg.Messages.ContentRule(name).Hidden:
+		return nil, rehearsals.ReasonNoContent, nil
+	case messagelog.HasProcessedFiles(d.S):
+		list, err = s.listProcessed(ctx, &listing{channel: d}, shared)
+	case d.S.Messages.Samples == 0:
+		return nil, rehearsals.ReasonSamplesOff, nil
+	default:
+		list, err = s.listRetained(ctx, &listing{channel: d}, p)
+	}
+	if err == nil && len(list) == 0 {
+		reason = rehearsals.ReasonNoSamples
+	}
+	return list, reason, err
 }
 
-// Replay builds the calls that a channel with spec and services would make for a sample, and passes each to run,
-// in order. Only file.batch gives more than one. Every replay of a sample has the same identity and
-// times. The call and its blobs are valid until run returns. Replay changes no counter, log or source.
-//
-// invalid is set, and no further call follows, if spec cannot decode the input. Replay does not check
-// c.Input against the service's schema; the invoker does. An error means that the sample is not rehearsed,
-// even if run was called; see [ReasonOf].
-func (s *Source) Replay(_ context.Context, _ Sample, _ *odb.ChannelSpec, _ Services, _ func(ctx context.Context, c *service.Call, invalid error)) error {
-	return &Error{Reason: rehearsals.ReasonUnreadable}
+func (s *Source) findChannel(name string) (d odb.Named[*odb.ChannelSpec], found bool) {
+	for _, d := range odb.Each[*odb.ChannelSpec](s.cfg.Snapshot()) {
+		if d.Name == name {
+			return d, true
+		}
+	}
+	return d, false
+}
+
+func (s *Source) listRetained(ctx context.Context, l *listing, p content.Permission) (list []Sample, err error) {
+	retained, err := s.cfg.Messages.Samples(ctx, l.channel.ID, p)
+	for _, r := range retained {
+		list = append(list, Sample{ID: r.CID, Time: r.Time, Reason: r.Reason, list: l, retained: r})
+	}
+	return list, err
 }
