@@ -189,6 +189,8 @@ func (r *rollouts) evict() error {
 		final := "done"
 		if one.Reverting {
 			final = "rolled_back"
+		} else if one.Aborted {
+			final = "skipped"
 		}
 		return one.Source == nil || len(one.Targets) != 1 || one.Targets[0].State != final
 	})

@@ -5,10 +5,12 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/rehearsals"
 )
 
 // Rollout is a promotion or a binary upgrade of several clusters in waves. The page runs it and
-// stores each step here, so that it can continue after a restart. It contains no secrets.
+// stores each step here, so that it can continue after a restart. It contains no secrets and no
+// message content.
 type Rollout struct {
 	ID             string          `json:"id" jsonschema:"assigned by the app"`
 	Version        int64           `json:"version" jsonschema:"incremented by each update; an update that is based on another version is a conflict"`
@@ -21,6 +23,8 @@ type Rollout struct {
 	Targets        []RolloutTarget `json:"targets"`
 
 	AllowUnverified bool `json:"allow_unverified,omitempty" jsonschema:"continue after a cluster whose calls were not verified"`
+	Rehearse        bool `json:"rehearse,omitempty" jsonschema:"rehearse before each cluster is changed, and stop at a difference that the user has not accepted"`
+	Aborted         bool `json:"aborted,omitempty" jsonschema:"the user has skipped the remaining clusters after a rehearsal"`
 }
 
 // RolloutSource identifies the definitions that a rollout promotes.
@@ -58,7 +62,7 @@ type RolloutTarget struct {
 	Cluster  string   `json:"cluster" jsonschema:"ID of the cluster"`
 	Name     string   `json:"name" jsonschema:"shown if the cluster is removed from the list"`
 	Wave     int      `json:"wave" jsonschema:"lower numbers run first"`
-	State    string   `json:"state" jsonschema:"pending, applying, observing, unverified, done, failed, skipped or rolled_back"`
+	State    string   `json:"state" jsonschema:"pending, rehearsing, stopped (by its rehearsal), applying, observing, unverified, done, failed, skipped or rolled_back"`
 	Detail   string   `json:"detail,omitempty" jsonschema:"why the cluster is pending or has failed"`
 	Baseline []string `json:"baseline,omitempty" jsonschema:"the findings that the cluster had before an upgrade"`
 	Before   *int64   `json:"before,omitempty" jsonschema:"the cluster's revision before the promotion"`
@@ -76,4 +80,8 @@ type RolloutTarget struct {
 	Verified   int64                    `json:"verified,omitempty" jsonschema:"the revision that is verified; after an empty plan, that of the latest promotion"`
 	Inherited  bool                     `json:"inherited,omitempty" jsonschema:"a verification has failed because of an earlier promotion"`
 	Calls      []client.VerifiedCalls   `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
+
+	Rehearsal         *rehearsals.Summary `json:"rehearsal,omitempty" jsonschema:"the verdict and counts of the latest rehearsal; its examples stay on the cluster"`
+	RehearsalAccepted bool                `json:"rehearsal_accepted,omitempty" jsonschema:"the user has accepted the rehearsal's differences, or that it has no result"`
+	RehearsalSkipped  string              `json:"rehearsal_skipped,omitempty" jsonschema:"why the cluster could not rehearse: older or forbidden"`
 }

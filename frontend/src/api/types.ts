@@ -5111,7 +5111,7 @@ export interface Removed {
   until: string;
 }
 
-/** Rollout is a promotion or a binary upgrade of several clusters in waves. The page runs it and stores each step here, so that it can continue after a restart. It contains no secrets. */
+/** Rollout is a promotion or a binary upgrade of several clusters in waves. The page runs it and stores each step here, so that it can continue after a restart. It contains no secrets and no message content. */
 export interface Rollout {
   /** assigned by the app */
   id: string;
@@ -5132,6 +5132,10 @@ export interface Rollout {
   targets: RolloutTarget[];
   /** continue after a cluster whose calls were not verified */
   allow_unverified?: boolean;
+  /** rehearse before each cluster is changed, and stop at a difference that the user has not accepted */
+  rehearse?: boolean;
+  /** the user has skipped the remaining clusters after a rehearsal */
+  aborted?: boolean;
 }
 
 /** RolloutSource identifies the definitions that a rollout promotes. */
@@ -5182,7 +5186,7 @@ export interface RolloutTarget {
   name: string;
   /** lower numbers run first */
   wave: number;
-  /** pending, applying, observing, unverified, done, failed, skipped or rolled_back */
+  /** pending, rehearsing, stopped (by its rehearsal), applying, observing, unverified, done, failed, skipped or rolled_back */
   state: string;
   /** why the cluster is pending or has failed */
   detail?: string;
@@ -5216,6 +5220,12 @@ export interface RolloutTarget {
   inherited?: boolean;
   /** the most relevant counts of the verification */
   calls?: VerifiedCalls[];
+  /** the verdict and counts of the latest rehearsal; its examples stay on the cluster */
+  rehearsal?: Summary;
+  /** the user has accepted the rehearsal's differences, or that it has no result */
+  rehearsal_accepted?: boolean;
+  /** why the cluster could not rehearse: older or forbidden */
+  rehearsal_skipped?: string;
 }
 
 /** Settings are the app's own on this machine. Language and look belong to the page, what concerns the window to the shell. */
