@@ -15,7 +15,7 @@ const order = [
   ['shared/code', 'shared/form', 'shared/health', 'shared/list', 'shared/secondFactor', 'shared/upgrade'],
   ['shared/chart', 'shared/integrations', 'shared/jobs', 'shared/packages'],
   ['shared/changes', 'shared/connections', 'shared/messages', 'shared/nodes'],
-  ['shared/activity', 'shared/demo', 'shared/promotion', 'shared/drift'],
+  ['shared/activity', 'shared/demo', 'shared/promotion', 'shared/drift', 'shared/rehearsal'],
   ['shared/backups', 'shared/outcomes', 'shared/records', 'shared/workflows'],
   ['shared/todo'],
   ['shared/send'],

@@ -49,6 +49,7 @@ import { parts } from './de/parts'
 import { policy } from './de/policy'
 import { preferences } from './de/preferences'
 import { queues } from './de/queues'
+import { rehearsal } from './de/rehearsal'
 import { resume } from './de/resume'
 import { secondFactor } from './de/secondFactor'
 import { rollouts } from './de/rollouts'
@@ -120,6 +121,7 @@ export const de = {
   ...policy,
   ...preferences,
   ...queues,
+  ...rehearsal,
   ...resume,
   ...secondFactor,
   ...rollouts,

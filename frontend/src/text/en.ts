@@ -49,6 +49,7 @@ import { parts } from './en/parts'
 import { policy } from './en/policy'
 import { preferences } from './en/preferences'
 import { queues } from './en/queues'
+import { rehearsal } from './en/rehearsal'
 import { resume } from './en/resume'
 import { secondFactor } from './en/secondFactor'
 import { rollouts } from './en/rollouts'
@@ -121,6 +122,7 @@ export const en = {
   ...policy,
   ...preferences,
   ...queues,
+  ...rehearsal,
   ...resume,
   ...secondFactor,
   ...rollouts,

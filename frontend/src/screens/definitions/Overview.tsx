@@ -8,6 +8,7 @@ import { Activity } from '../../shared/activity/Activity'
 import type { ChannelSpec } from '../../shared/activity/curl'
 import { Endpoint } from '../../shared/activity/Endpoint'
 import { securityOf, sourceOf, targetOf } from '../../shared/activity/summary'
+import { ChannelSamples } from '../../shared/rehearsal/SamplesOffer'
 import { href } from '../../shared/router/router'
 import { SendButton } from '../../shared/send/Send'
 import { plainSpec, variablesOf } from '../../shared/values/binding'
@@ -37,6 +38,7 @@ export default function Overview({ kind, ...props }: Props & { kind: 'channel' |
       </dl>
       {kind === 'channel' && <SendButton cluster={cluster} channel={name} />}
       {kind === 'channel' && <Endpoint cluster={cluster} name={name} />}
+      {kind === 'channel' && <ChannelSamples cluster={cluster} channel={name} />}
       {isDevice(getAt(spec, ['type'])) && <DeviceConnection {...props} />}
       {isDevice(getAt(spec, ['transport'])) && <DeviceChannel {...props} />}
       {getAt(spec, ['transport']) === 'mqtt' && <BrokerChannel {...props} />}

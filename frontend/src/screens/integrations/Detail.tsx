@@ -4,6 +4,7 @@ import type { ReactNode } from 'react'
 import { may, sees } from '../../api/role'
 import type { Cluster, IntegrationChangedInput, IntegrationEndpoint, IntegrationSummary } from '../../api/types'
 import { groupsAt } from '../../shared/messages/queries'
+import { ChannelSamples } from '../../shared/rehearsal/SamplesOffer'
 import { href } from '../../shared/router/router'
 import { Explained } from '../../shared/ui/Cause'
 import { Figure } from '../../shared/ui/Figure'
@@ -13,6 +14,8 @@ import { Shown } from '../../shared/ui/states'
 import { In } from '../../shared/ui/time'
 import { number, t, time } from '../../text'
 import { IntegrationHeader } from './Actions'
+import { enableSamplesOf } from './editor/enableSamples'
+import { draftId } from './editor/stored'
 import { FailedInputs } from './FailedInputs'
 import { countNames, IntegrationStatus, typeText } from './marks'
 import { Memory } from './Memory'
@@ -42,11 +45,13 @@ export function Detail({ cluster, name }: { cluster: Cluster; name: string }): R
 function Body({ cluster, of }: Props) {
   const readsMessages = sees(cluster, 'support')
   const activity = useActivity(cluster.id, of.name, !of.outdated)
+  const channels = of.sources.flatMap(({ definition = '' }) => (definition.startsWith('channel/') ? [definition.slice('channel/'.length)] : []))
   return (
     <>
       <Notices cluster={cluster} of={of} changed={activity.data?.changed} />
       <Facts cluster={cluster} of={of} />
       <TryIt cluster={cluster} of={of} />
+      {channels.map((name) => <ChannelSamples key={name} cluster={cluster} channel={name} enable={of.model_error ? undefined : enableSamplesOf(of.name, draftId(cluster, of.name))} />)}
       {!of.outdated && (
         <>
           <div className="figures">

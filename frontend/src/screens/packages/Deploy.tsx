@@ -1,7 +1,7 @@
 // The deployment of a package: what it changes, then what each node makes of it.
 import { Button, Checkbox, TextInput } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
 import { problemOf } from '../../api/http'
 import { isObject } from '../../api/pointer'
 import type { BuildMessage, Cluster, Deployed, DeployedVersion } from '../../api/types'
@@ -10,6 +10,8 @@ import { FilesDiff } from '../../shared/packages/FilesDiff'
 import { useSource } from '../../shared/packages/queries'
 import { Warnings } from '../../shared/changes/Warnings'
 import { warningTexts } from '../../shared/packages/queries'
+import { RehearsalBox } from '../../shared/rehearsal/RehearsalBox'
+import { useRehearsal } from '../../shared/rehearsal/useRehearsal'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed, Loading, Shown } from '../../shared/ui/states'
@@ -63,6 +65,7 @@ export function Deploy({ cluster, name, base, now, files, check, types, resend, 
           <Preview check={check} />
           {check.checked?.ok && <TypeErrors types={types} />}
           <CodeChanges cluster={cluster} now={now} files={files} />
+          {now && check.fresh && check.checked?.ok && check.checked.changes.length > 0 && <Rehearsal cluster={cluster} name={name} files={files} />}
           {gone.length > 0 && <div className="box bad">{t('deploy.deletes', { services: gone.map((one) => one.service).join(', ') })}</div>}
           <TextInput label={t('deploy.reason')} data-autofocus maxLength={500} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
           {act.isError && <div style={{ marginTop: 'var(--sb-3)' }}><Failed error={act.error} /></div>}
@@ -81,6 +84,11 @@ export function Deploy({ cluster, name, base, now, files, check, types, resend, 
 }
 
 const overtaken = (current: unknown): current is DeployedVersion => isObject(current) && typeof current.hash === 'string' && typeof current.package === 'string'
+
+function Rehearsal({ cluster, name, files }: Pick<Props, 'cluster' | 'name' | 'files'>) {
+  const rehearsing = useRehearsal(cluster, useMemo(() => ({ packages: [{ name, files }] }), [name, files]))
+  return <RehearsalBox cluster={cluster} of={rehearsing} />
+}
 
 function Preview({ check }: { check: Check }) {
   if (check.error !== undefined) return <Failed error={check.error} />

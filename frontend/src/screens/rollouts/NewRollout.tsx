@@ -46,7 +46,7 @@ export function NewRollout({ clusters, rollouts, query }: { clusters: Cluster[];
   const files = binaries.data ?? []
   const create = useMutation({
     mutationFn: () => createRollout({
-      ...options, name: options.name.trim(), ...(source ? { source } : { binaries: files.map((one) => ({ name: one.name })) }),
+      ...options, name: options.name.trim(), ...(source ? { source } : { rehearse: false, binaries: files.map((one) => ({ name: one.name })) }),
       targets: candidates.flatMap(({ id, name: label }) => {
         const wave = waves.get(id)
         return wave === undefined ? [] : [{ cluster: id, name: label, wave, state: 'pending' }]

@@ -6,11 +6,11 @@ import { useIntegrationsOf } from '../../shared/promotion/integrations'
 import { t } from '../../text'
 import { itemLabel } from './labels'
 
-type Options = Required<Pick<Rollout, 'name' | 'observe_seconds' | 'allow_unverified'>>
+type Options = Required<Pick<Rollout, 'name' | 'observe_seconds' | 'allow_unverified' | 'rehearse'>>
 
 const defaultSeconds = 60
 
-export const defaultOptions = (name: string, seconds = defaultSeconds): Options => ({ name, observe_seconds: seconds, allow_unverified: false })
+export const defaultOptions = (name: string, seconds = defaultSeconds): Options => ({ name, observe_seconds: seconds, allow_unverified: false, rehearse: true })
 
 export function OptionInputs({ promotion, options, onChange }: { promotion: boolean; options: Options; onChange: (next: Options) => void }): ReactNode {
   return (
@@ -20,6 +20,7 @@ export function OptionInputs({ promotion, options, onChange }: { promotion: bool
         mt="sm" label={t('rollout.observe')} description={t(promotion ? 'rollout.observe.calls' : 'rollout.observe.help')} hideControls min={0} max={3600} allowDecimal={false}
         placeholder={String(defaultSeconds)} defaultValue={options.observe_seconds} onChange={(value) => onChange({ ...options, observe_seconds: value === '' ? defaultSeconds : Number(value) })}
       />
+      {promotion && <Checkbox mt="sm" label={t('rehearsal.gate.option')} description={t('rehearsal.gate.option.help')} checked={options.rehearse} onChange={(event) => onChange({ ...options, rehearse: event.currentTarget.checked })} />}
       {promotion && <Checkbox mt="sm" label={t('rollout.allowUnverified')} description={t('rollout.allowUnverified.help')} checked={options.allow_unverified} onChange={(event) => onChange({ ...options, allow_unverified: event.currentTarget.checked })} />}
     </>
   )

@@ -13,12 +13,14 @@ import { crossCheck, resumed, withReview, withUntested } from './deselected'
 import { exportSource, loadExport, missingVariables, planMerge, storeCopy } from './merge'
 import { defaultOptions, OptionInputs, SourceText } from './Options'
 import { isOlder, promotedRevision, promotionStep } from './promotion'
+import { rehearsalGate } from './rehearsalGate'
 import { candidatesOf, once } from './Review'
 import type { Answers } from './review/answers'
 import { Inputs } from './review/Inputs'
 import { emptyPlan, type Entry, isPlanned, type Planned, type Planner, type Plans } from './review/plans'
 import { ReviewPage } from './review/ReviewPage'
 import { useReviewState } from './review/state'
+import { rehearsalNote, ReviewRehearsals, useDecisions } from './ReviewRehearsals'
 import { startWaves } from './runs'
 import type { Step } from './waves'
 
@@ -81,27 +83,33 @@ function Review({ rollout, source, clusters, exported, title, back, store, child
   const all = useRollouts().data ?? []
   const name = clusters.find((one) => one.id === source.cluster)?.name ?? exported.request.source?.name ?? '–'
   const examples = useQuery({ ...once, queryKey: ['review', 'state', source.cluster], queryFn: ({ signal }) => api.state(source.cluster, {}, { signal }) }).data?.definitions ?? []
+  const [decisions, setDecision] = useDecisions()
+  const stops = rollout.rehearse === true
   const prepare = (id: string, answers: Answers, signal: AbortSignal) => (source.drift ? planCopyBack(id, exported, source.drift, answers, signal) : planMerge(id, exported, answers, signal))
   const planner: Planner = async ({ id }, answers, signal) => {
     const target = rollout.targets.find((one) => one.cluster === id)
     if (!target || target.changed) return emptyPlan(t('rollout.verifyOnly'))
-    const { plan } = await prepare(id, answers, signal)
+    const { plan, request } = await prepare(id, answers, signal)
     if (!isOlder(plan) && await promotedRevision(rollout, target) !== undefined) return emptyPlan(t('rollout.verifyOnly'))
     const newer = all.find((other) => Date.parse(other.created) > Date.parse(rollout.created) && other.targets.some((one) => one.cluster === id && isRevertible(one)))
     const warnings = [...(newer ? [t('rollout.newer', { name: newer.name })] : []), ...plan.warnings ?? []]
-    return { ...plan, missing: await missingVariables(id, plan, exported, source.keys, answers), warnings }
+    return { ...plan, request, missing: await missingVariables(id, plan, exported, source.keys, answers), warnings }
   }
   const confirm = async (chosen: Planned[], others: Entry[]) => {
     const stored = await store()
     const steps = new Map<string, Step | string>(others.map((one) => [one.id, one.obstacle ?? one.failure ?? t('rollout.excluded')]))
-    for (const { id, cluster, plan, answers } of chosen) steps.set(id, promotionStep(cluster, plan.digest, (signal) => prepare(id, answers, signal)))
-    startWaves({ ...stored, targets: stored.targets.map((one) => withUntested(withReview(one, [...chosen, ...others]), stored.targets, chosen)) }, queries, steps)
+    for (const { id, cluster, plan, answers } of chosen) {
+      steps.set(id, promotionStep(cluster, plan.digest, (signal) => prepare(id, answers, signal), stops ? rehearsalGate(id, decisions.get(id)) : undefined))
+    }
+    startWaves({ ...stored, aborted: false, targets: stored.targets.map((one) => withUntested(withReview(one, [...chosen, ...others]), stored.targets, chosen)) }, queries, steps)
     replace(href(['rollouts', stored.id]))
   }
+  const rehearsals = (chosen: Planned[], plans: Plans) => <ReviewRehearsals chosen={chosen} clusters={clusters} plans={plans} stops={stops} onChange={setDecision} />
   const inputs = (entries: Entry[], plans: Plans) => <>{entries.filter(isPlanned).map((one) => <Inputs key={one.id} entry={one} plans={plans} source={name} examples={examples} />)}{children}</>
   return (
     <ReviewPage
       title={title} subtitle={<SourceText name={name} source={source} />} source={name} back={back} candidates={candidatesOf({ rollout, clusters }, 'developer').map(resumed)} planner={planner} onConfirm={confirm}
+      above={rehearsals} note={(chosen) => rehearsalNote(chosen, decisions, stops)}
       aside={inputs} check={(entries) => crossCheck(entries, rollout.targets)} action={source.drift && t('review.copyBack', { name: rollout.targets[0]?.name ?? '' })}
     />
   )

@@ -18,6 +18,7 @@ import { type Key, t } from '../../text'
 import { Names, SourceText } from './Options'
 import { ReviewUpgrade } from './ReviewUpgrade'
 import { progressOf, useRuns } from './runs'
+import { RehearsalLine, StoppedByRehearsal } from './StoppedByRehearsal'
 import { stateOf, summaryOf, toneOf } from './summary'
 import { Calls, Reason, Unverified } from './Verification'
 import { wavesOf } from './waves'
@@ -46,9 +47,10 @@ export function RolloutPage({ rollout, clusters }: { rollout: Rollout; clusters:
       <p>
         {source ? <SourceText name={from?.name ?? '–'} source={source} /> : <code><Names names={rollout.binaries?.map((one) => one.name) ?? []} /></code>}
       </p>
-      <p className="quiet">{t('rollout.observe.is', { n: rollout.observe_seconds })} {run && t('rollout.running.help')}</p>
+      <p className="quiet">{t('rollout.observe.is', { n: rollout.observe_seconds })} {rollout.rehearse && t('rehearsal.gate.is')} {run && t('rollout.running.help')}</p>
       {summary === 'failed' && <div className="box bad" role="alert">{t(source ? 'rollout.failed.promotion' : 'rollout.failed.upgrade')}</div>}
       {summary === 'unverified' && <Unverified rollout={rollout} />}
+      {editable && <StoppedByRehearsal rollout={rollout} clusters={clusters} />}
       {wavesOf(rollout).map((wave) => (
         <Panel key={wave} title={t('rollout.waveN', { wave })}>
           <table className="plain" style={{ tableLayout: 'fixed' }}>
@@ -90,6 +92,7 @@ function TargetRow({ rollout, target, cluster, running, editable }: RowProps) {
           <div className="grow" style={{ overflowWrap: 'anywhere' }}>
             {target.revision !== undefined && target.state !== 'rolled_back' && <div><a href={href(['c', target.cluster, 'history', String(target.revision)])}>{t('rollout.revision', { revision: target.revision })}</a></div>}
             {rollout.source && target.changed && target.revision === undefined && <div>{t('promotion.nothing')}</div>}
+            <RehearsalLine target={target} running={running} />
             <Reason target={target} />
             <Detail text={detailOf(target)} />
             <Calls rollout={rollout} target={target} cluster={cluster} />

@@ -24,11 +24,13 @@ export function withReview(target: RolloutTarget, entries: Entry[]): RolloutTarg
   if (!entry) return target
   const { plan, answers, excluded } = entry
   if (!plan) return { ...target, excluded }
+  // What was accepted before may have had other answers.
+  const accepted = target.rehearsal_accepted && target.before === undefined && !target.changed && { rehearsal_accepted: false }
   // Entered values are not stored, so without them the answer would copy the source's.
   const definitionOf = (id: string) => id.split('/', 2).join('/')
   const entered = new Set(Object.keys(answers.values).map(definitionOf))
   const choices = Object.entries(answers.choices).filter(([id, one]) => one.answer !== 'take' || !entered.has(definitionOf(id)))
-  return { ...target, excluded, retained: retainedBy(target, plan), choices: Object.fromEntries(choices.map(([id, one]) => [id, { revision: plan.revision, ...one }])) }
+  return { ...target, ...accepted, excluded, retained: retainedBy(target, plan), choices: Object.fromEntries(choices.map(([id, one]) => [id, { revision: plan.revision, ...one }])) }
 }
 
 /** Restores what withReview stored. */

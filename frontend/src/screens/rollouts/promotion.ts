@@ -8,6 +8,7 @@ import { definitionLabel } from '../../shared/ui/kinds'
 import { t } from '../../text'
 import type { Prepared } from './merge'
 import { isUnavailable, Postponed, type Progress } from './progress'
+import type { Gate } from './rehearsalGate'
 import type { Step } from './waves'
 
 /** The reason in a cluster's history. Its suffix identifies the rollout. */
@@ -30,7 +31,7 @@ export async function promotedRevision(rollout: Rollout, { cluster, before, revi
 }
 
 /** Applies a plan if it still has the reviewed digest. `prepare` plans it again, because earlier waves may have taken long. */
-export const promotionStep = (to: Cluster, digest: string, prepare: (signal: AbortSignal) => Promise<Prepared>): Step => async (progress, signal) => {
+export const promotionStep = (to: Cluster, digest: string, prepare: (signal: AbortSignal) => Promise<Prepared>, gate?: Gate): Step => async (progress, signal) => {
   const arrived = () => promotedRevision(progress.rollout, progress.target(to.id))
   // In this order, an earlier request that is still running is either found or makes the new one a conflict.
   const { plan, request } = await prepare(signal)
@@ -40,6 +41,8 @@ export const promotionStep = (to: Cluster, digest: string, prepare: (signal: Abo
   if (earlier === undefined && progress.target(to.id).before !== plan.revision) await untouched()
   if (plan.digest !== digest) throw new Postponed(t('rollout.moved'))
   if (!request) return
+  // An attempt that may have reached the cluster has already passed the gate.
+  if (plan.changes.length > 0 && progress.target(to.id).before === undefined) await gate?.(progress, request, plan.revision, signal)
   signal.throwIfAborted()
   await progress.set(to.id, { state: 'applying', before: progress.target(to.id).before ?? plan.revision, detail: undefined })
   let merged: Merge

@@ -34,7 +34,7 @@ export function startRun(rollout: Rollout, queries: QueryClient, work: (progress
   const progress = progressOf(rollout, queries)
   const report = () => {
     const summary = summaryOf(progress.rollout, false)
-    notify(`${rollout.name}: ${t(`rollout.summary.${summary}`)}`, summary === 'failed')
+    notify(`${rollout.name}: ${t(`rollout.summary.${summary}`)}`, summary === 'failed' || summary === 'stopped')
   }
   publishRuns(new Map(currentRuns()).set(rollout.id, pause))
   void work(progress, pause.signal).then(report, notifyFailure).finally(() => {
@@ -55,7 +55,7 @@ export function startWaves(rollout: Rollout, queries: QueryClient, steps: Steps,
     await progress.update((now) => now)
     await Promise.all(accepted.map((cluster) => accept(progress, cluster)))
     await runWaves(progress, steps, signal)
-    if (summaryOf(progress.rollout, false) === 'unverified') waiting.set(rollout.id, steps)
+    if (['unverified', 'stopped'].includes(summaryOf(progress.rollout, false))) waiting.set(rollout.id, steps)
   })
 }
 
@@ -63,4 +63,12 @@ export function startWaves(rollout: Rollout, queries: QueryClient, steps: Steps,
 export function resumeWaves(rollout: Rollout, queries: QueryClient, accepted: string[] = []): void {
   const changed = rollout.targets.filter((one) => one.changed).map((one) => [one.cluster, () => Promise.resolve()] as const)
   startWaves(rollout, queries, new Map([...waiting.get(rollout.id) ?? [], ...changed]), accepted)
+}
+
+/** Whether this page still has the reviewed steps. */
+export const canResume = (id: string): boolean => waiting.has(id)
+
+/** Continues although the rehearsals of the stopped clusters have differences or no result. */
+export function acceptRehearsals(rollout: Rollout, queries: QueryClient): void {
+  resumeWaves({ ...rollout, targets: rollout.targets.map((one) => (one.state === 'stopped' ? { ...one, state: 'pending', rehearsal_accepted: true } : one)) }, queries)
 }

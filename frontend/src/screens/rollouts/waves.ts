@@ -5,6 +5,7 @@ import { t } from '../../text'
 import { verify } from './gate'
 import { baselineOf, observe } from './health'
 import { isUnavailable, messageOf, Postponed, type Progress, withOriginal } from './progress'
+import { Stopped } from './rehearsalGate'
 
 /**
  * Changes one cluster. It stores the state `applying` before it sends the change, and must recognize its
@@ -31,7 +32,7 @@ export async function runWaves(progress: Progress, steps: Steps, signal: AbortSi
   }
 }
 
-/** A cluster that has failed, or that may have the change but did not pass the check. */
+/** A cluster that has failed or was stopped by its rehearsal, or that may have the change but did not pass the check. */
 export const blocks = (target: RolloutTarget): boolean => isOpen(target) && (target.state !== 'pending' || target.changed === true || target.before !== undefined)
 
 async function runTarget(progress: Progress, cluster: string, step: Step | string | undefined, signal: AbortSignal): Promise<void> {
@@ -51,7 +52,7 @@ async function runTarget(progress: Progress, cluster: string, step: Step | strin
     await observe(progress.target(cluster), progress.rollout.observe_seconds, signal)
     await progress.set(cluster, { state: 'done' })
   } catch (error) {
-    if (signal.aborted) return
+    if (signal.aborted || error instanceof Stopped) return
     const { state } = progress.target(cluster)
     if (!(error instanceof Postponed || isUnavailable(error))) await progress.set(cluster, { state: 'failed', detail: messageOf(error) })
     else if (state === 'applying') await progress.set(cluster, { detail: withOriginal(t('rollout.uncertain', { why: messageOf(error) }), error) })

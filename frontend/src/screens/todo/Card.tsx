@@ -53,8 +53,8 @@ export const ItemCard = memo(function ItemCard({ cluster, current, item, start }
 
 export function RolloutCard({ rollout }: { rollout: Rollout }): ReactNode {
   const targets = waitingTargets(rollout)
-  const state = ['failed', 'unverified'].find((one) => !rollout.reverting && targets.some((target) => target.state === one))
-  const help = state === 'failed' ? 'todo.rollout.failed' : 'todo.rollout.unverified'
+  const state = ['failed', 'unverified', 'stopped'].find((one) => !rollout.reverting && targets.some((target) => target.state === one))
+  const help = state === 'failed' ? 'todo.rollout.failed' : state === 'stopped' ? 'rehearsal.gate.todo' : 'todo.rollout.unverified'
   return (
     <article className="panel todo-card" data-kind="rollout">
       <div className="row wrap">

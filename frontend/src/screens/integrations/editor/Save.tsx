@@ -1,7 +1,7 @@
 // Shows the server's dry run, and saves what the user has confirmed.
 import { Checkbox, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
 import * as api from '../../../api/operations'
 import { confirmed } from '../../../api/role'
 import type { IntegrationModel, IntegrationNewDefinition, IntegrationSample, IntegrationSaved, IntegrationSaveRequest } from '../../../api/types'
@@ -9,6 +9,8 @@ import { Changes } from '../../../shared/changes/Changes'
 import { FileDiff } from '../../../shared/changes/FileDiff'
 import { IntegrationChanges } from '../../../shared/changes/IntegrationChanges'
 import { newKey } from '../../../shared/connections/apiKey'
+import { RehearsalBox } from '../../../shared/rehearsal/RehearsalBox'
+import { useRehearsal } from '../../../shared/rehearsal/useRehearsal'
 import { Confirm } from '../../../shared/ui/Confirm'
 import { kindName } from '../../../shared/ui/kinds'
 import { readable } from '../../../shared/ui/readable'
@@ -18,6 +20,7 @@ import { MemoryNotice } from './Changed'
 import { isUsed, typeOf } from './Connection'
 import { isWithin, problemText, useEditing } from './context'
 import { put } from './draft'
+import { enableSamplesOf } from './enableSamples'
 import { entriesOf } from './parts'
 
 export interface Outcome {
@@ -62,12 +65,23 @@ export function Save({ onSaved, onClose }: { onSaved: (outcome: Outcome) => void
           </div>
         ))}
         {plan.data?.memory && <MemoryNotice notice={plan.data.memory} forget={answers.forget} onChange={(forget) => setAnswers({ ...answers, forget })} />}
+        {opened && <Rehearsal name={opened.model.name} definitions={definitions} plan={plan.data} />}
         <Shown of={plan}>{(planned) => <Plan plan={planned} />}</Shown>
         {opened && <TextInput label={t('builder.save.reason')} maxLength={500} value={answers.reason} onChange={(event) => setAnswers({ ...answers, reason: event.currentTarget.value })} />}
         {saving.isError && <Failed error={saving.error} />}
       </div>
     </Confirm>
   )
+}
+
+/** Starts after the dry run. It assumes consent to the dialog's questions, because it saves nothing. */
+function Rehearsal({ name, definitions, plan }: { name: string; definitions: IntegrationNewDefinition[]; plan: IntegrationSaved | undefined }) {
+  const { cluster, id, draft: { model, opened } } = useEditing()
+  const changes = plan !== undefined && plan.changes.length + plan.files.length > 0
+  const base = opened?.base ?? ''
+  const proposal = useMemo(() => (changes ? { integration: { model, definitions, base, overwrite: true, abandon: true } } : undefined), [changes, model, definitions, base])
+  const rehearsing = useRehearsal(cluster, proposal)
+  return changes && <RehearsalBox cluster={cluster} of={rehearsing} enableSamples={enableSamplesOf(name, id)} />
 }
 
 function Plan({ plan: { changes, files, warnings, integration } }: { plan: IntegrationSaved }) {

@@ -26,6 +26,10 @@ interface Props {
   action?: string | undefined
   /** Where Cancel leads. */
   back: string
+  /** Shown above the plans. */
+  above?: (chosen: Planned[], plans: Plans) => ReactNode
+  /** Shown next to the confirming button, unless something blocks it. */
+  note?: (chosen: Planned[]) => string | undefined
   aside: (entries: Entry[], plans: Plans) => ReactNode
   onConfirm: (chosen: Planned[], others: Entry[]) => Promise<void> | void
 }
@@ -37,7 +41,7 @@ function blockedText(blocked: Planned[]): string {
   return [conflicts.length > 0 && t('review.blocked.conflicts', names(conflicts)), errors.length > 0 && t('review.blocked.errors', names(errors))].filter(Boolean).join(' ')
 }
 
-export function ReviewPage({ title, subtitle, source, candidates, planner, check, action, back, aside, onConfirm }: Props): ReactNode {
+export function ReviewPage({ title, subtitle, source, candidates, planner, check, action, back, above, note, aside, onConfirm }: Props): ReactNode {
   const [own, plans] = usePlans(candidates, planner)
   const entries = check?.(own) ?? own
   const chosen = entries.filter(isPlanned)
@@ -54,6 +58,7 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, check
       </PageHeader>
       <div className="review-columns">
         <div aria-busy={busy}>
+          {above?.(chosen, plans)}
           {groups.map((members) => <PlanGroup key={members[0].id} members={members} plans={plans} source={source} />)}
           {groups.length === 0 && (busy ? <Loading /> : <Blank title={t('review.empty')}><p className="quiet">{t('review.empty.help')}</p></Blank>)}
         </div>
@@ -65,7 +70,7 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, check
       <div className="foot">
         {confirm.isError && <Failed error={confirm.error} />}
         <div className="grow" role="status">
-          {busy ? t('review.planning') : blocked.length > 0 ? blockedText(blocked) : others.length > 0 && t('rollout.excludes', names(others))}
+          {busy ? t('review.planning') : blocked.length > 0 ? blockedText(blocked) : <>{note?.(chosen)} {others.length > 0 && t('rollout.excludes', names(others))}</>}
         </div>
         {confirmation.input}
         <Button variant="default" component="a" href={back}>{t('action.cancel')}</Button>

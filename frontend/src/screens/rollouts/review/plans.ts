@@ -1,6 +1,6 @@
 // Holds each cluster's answers and its plan for them. Answers can contain secrets, so they stay out of the query cache.
 import { useEffect, useSyncExternalStore } from 'react'
-import type { Cluster, Merge, MergeItem } from '../../../api/types'
+import type { Cluster, Merge, MergeItem, MergeRequest } from '../../../api/types'
 import { same } from '../../../shared/values/diff'
 import { messageOf } from '../progress'
 import type { Candidate } from '../Review'
@@ -10,6 +10,8 @@ import { useReviewState } from './state'
 export interface Plan extends Merge {
   /** Shown instead of "no changes". */
   note?: string
+  /** What was planned, for the rehearsal. */
+  request?: MergeRequest | undefined
   /** Variables that the user must enter. */
   missing?: string[]
   /** By item ID, the names of the clusters for which it is deselected or postponed. */

@@ -1,0 +1,72 @@
+// Rehearses the reviewed plan on each cluster.
+import { Checkbox } from '@mantine/core'
+import { type ReactNode, useCallback, useEffect, useMemo, useState } from 'react'
+import type { Rehearsal } from '../../api/types'
+import { listed } from '../../shared/changes/RollBack'
+import { RehearsalBox } from '../../shared/rehearsal/RehearsalBox'
+import { useRehearsal } from '../../shared/rehearsal/useRehearsal'
+import { hasDifferences } from '../../shared/rehearsal/verdict'
+import { Panel } from '../../shared/ui/Panel'
+import { t } from '../../text'
+import type { Decision } from './rehearsalGate'
+import { isApplicable, type Planned, type Plans } from './review/plans'
+import type { ReviewProps } from './Review'
+
+interface Reviewed extends Decision {
+  running: boolean
+  /** There are differences that the user has not confirmed. */
+  open: boolean
+}
+
+type Report = (cluster: string, now: Reviewed) => void
+
+/** The state of each cluster's rehearsal, by ID. */
+export function useDecisions(): [ReadonlyMap<string, Reviewed>, Report] {
+  const [all, setAll] = useState<ReadonlyMap<string, Reviewed>>(new Map())
+  return [all, useCallback((cluster, now) => setAll((before) => new Map(before).set(cluster, now)), [])]
+}
+
+const changesCluster = ({ plan }: Planned): boolean => plan.request !== undefined && plan.changes.length > 0
+
+/** What the user should know next to the confirming button. */
+export function rehearsalNote(chosen: Planned[], decisions: ReadonlyMap<string, Reviewed>, stops: boolean): string | undefined {
+  const names = (flag: 'open' | 'running') => listed(chosen.filter((one) => changesCluster(one) && decisions.get(one.id)?.[flag]).map((one) => one.name))
+  if (names('open')) return t(stops ? 'rehearsal.review.stops' : 'rehearsal.review.differs', { names: names('open') })
+  return names('running') ? t('rehearsal.review.running', { names: names('running') }) : undefined
+}
+
+interface Props extends Pick<ReviewProps, 'clusters'> {
+  plans: Plans
+  /** The promotion stops at differences that are not confirmed. */
+  stops: boolean
+  onChange: Report
+}
+
+export function ReviewRehearsals({ chosen, ...props }: Props & { chosen: Planned[] }): ReactNode {
+  const changed = chosen.filter(changesCluster)
+  return changed.length > 0 && (
+    <Panel title={t('rehearsal.title')}>
+      <p className="quiet small">{t('rehearsal.help')}</p>
+      {changed.map((one) => <ClusterRehearsal key={one.id} entry={one} {...props} />)}
+    </Panel>
+  )
+}
+
+function ClusterRehearsal({ entry, clusters, plans, stops, onChange }: Props & { entry: Planned }): ReactNode {
+  const { id } = entry
+  const cluster = clusters.find((one) => one.id === id) ?? entry.cluster // the entry's has the revision at which the review was opened
+  const merge = !entry.busy && isApplicable(entry) ? entry.plan.request : undefined
+  const rehearsing = useRehearsal(cluster, useMemo(() => merge && { merge }, [merge]))
+  const { phase, result, withoutReads } = rehearsing
+  const [checked, setChecked] = useState<Rehearsal>()
+  const differing = phase === 'finished' && result && hasDifferences(result) ? result : undefined
+  const confirmed = checked === differing ? checked : undefined
+  useEffect(() => onChange(id, { withoutReads, confirmed, running: phase === 'running', open: differing !== confirmed }), [onChange, id, withoutReads, confirmed, differing, phase])
+  return (
+    <RehearsalBox cluster={cluster} of={rehearsing} title={entry.name} waiting={t(entry.busy ? 'review.planning' : 'rehearsal.review.blocked')} onRestart={() => plans.answer([id], (now) => now)}>
+      {differing && stops && (
+        <Checkbox label={t('rehearsal.review.confirm')} description={t('rehearsal.review.confirm.help')} checked={confirmed !== undefined} onChange={(event) => setChecked(event.currentTarget.checked ? differing : undefined)} />
+      )}
+    </RehearsalBox>
+  )
+}

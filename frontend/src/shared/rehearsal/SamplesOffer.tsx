@@ -1,0 +1,79 @@
+// Offers to retain samples, and says what that stores.
+import { Button } from '@mantine/core'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import { getAt } from '../../api/pointer'
+import { useDefinition, useDefinitions, useKinds } from '../../api/queries'
+import { may } from '../../api/role'
+import type { Cluster } from '../../api/types'
+import { roleName, t } from '../../text'
+import { href } from '../router/router'
+import { Failed } from '../ui/states'
+import { plainSpec } from '../values/binding'
+import { type EnableSamples, enableSamples, offeredSamples, samplesPath, useRehearsalRole } from './samples'
+import './rehearsal.css'
+
+const defaultDays = 7
+
+const useMessageRules = (cluster: Cluster): unknown => getAt(plainSpec(useDefinitions(cluster.id, 'monitoring').data?.[0]), ['messages'])
+
+function Storage({ cluster, n }: { cluster: Cluster; n: number }): ReactNode {
+  const days = Number(getAt(useMessageRules(cluster), ['days']) ?? defaultDays)
+  const role = roleName(useRehearsalRole(cluster))
+  return <p className="small">{t('rehearsal.samples.what', { n, cluster: cluster.name })} {t('rehearsal.samples.howLong', { n: days })} {t('rehearsal.samples.who', { role })}</p>
+}
+
+interface Props {
+  cluster: Cluster
+  channels: string[]
+  enable?: EnableSamples | undefined
+  onEnabled?: () => void
+}
+
+export function SamplesOffer({ cluster, channels, enable = enableSamples, onEnabled }: Props): ReactNode {
+  const queries = useQueryClient()
+  const change = useMutation({
+    mutationFn: (channel: string) => enable(cluster.id, channel),
+    onSuccess: async () => {
+      onEnabled?.()
+      await queries.invalidateQueries({ queryKey: ['c', cluster.id] })
+    },
+  })
+  return (
+    <div className="rehearsal-offer">
+      <Storage cluster={cluster} n={offeredSamples} />
+      {may(cluster, 'developer') ? (
+        <div className="row wrap">
+          {channels.map((name) => (
+            <Button key={name} variant="default" disabled={change.isPending} loading={change.isPending && change.variables === name} onClick={() => change.mutate(name)}>
+              {t('rehearsal.samples.enable', { name })}
+            </Button>
+          ))}
+        </div>
+      ) : <p className="small quiet">{t('rehearsal.samples.denied', { role: roleName('developer') })}</p>}
+      {change.isError && <Failed error={change.error} />}
+    </div>
+  )
+}
+
+/** Whether a channel retains samples, for its own page and that of its integration. A file channel needs none. */
+export function ChannelSamples({ cluster, channel, enable }: { cluster: Cluster; channel: string; enable?: EnableSamples | undefined }): ReactNode {
+  const spec = plainSpec(useDefinition(cluster.id, 'channel', channel).data)
+  const schema = useKinds(cluster.id).data?.find((one) => one.name === 'channel')?.schema
+  const rules = useMessageRules(cluster)
+  const supported = getAt(schema, samplesPath.flatMap((name) => ['properties', name])) !== undefined
+  if (!spec || !supported || getAt(spec, ['transport']) === 'file') return null
+  const own = getAt(spec, ['messages', 'content']) ?? 'monitoring'
+  const content = own === 'monitoring' ? getAt(rules, ['content']) : own
+  const n = content === 'none' ? 0 : Number(getAt(spec, samplesPath) ?? 0)
+  return (
+    <details className="fold rehearsal-samples" data-samples={n}>
+      <summary>{n > 0 ? t('rehearsal.samples.on', { n, name: channel }) : t('rehearsal.samples.off', { name: channel })}</summary>
+      <p className="small">{t('rehearsal.help')}</p>
+      {content === 'none' && <p className="small">{t('rehearsal.reason.no_content')}</p>}
+      {content !== 'none' && n === 0 && <SamplesOffer cluster={cluster} channels={[channel]} enable={enable} />}
+      {n > 0 && <Storage cluster={cluster} n={n} />}
+      {n > 0 && may(cluster, 'developer') && <p className="small"><a href={href(['c', cluster.id, 'd', 'channel', channel], { tab: 'form' })}>{t('rehearsal.samples.change')}</a></p>}
+    </details>
+  )
+}

@@ -1,0 +1,35 @@
+// Puts the counts of a rehearsal into words.
+import type { Rehearsal, Summary } from '../../api/types'
+import { optionalText, t } from '../../text'
+import type { Tone } from '../ui/Status'
+
+/** Copies only the fields without content, which may be stored. */
+export function summaryOnly({ id, state, verdict, started_by, started, revision, digest, without_reads, total, equal, different, rejected, not_rehearsed, up_to_first_write }: Rehearsal): Summary {
+  return {
+    id, state, started_by, started, revision, total, equal, different, rejected, not_rehearsed, up_to_first_write,
+    ...(verdict && { verdict }), ...(digest && { digest }), ...(without_reads && { without_reads }),
+  }
+}
+
+export const hasDifferences = ({ different, rejected, verdict }: Summary): boolean => verdict === 'different' || different + rejected > 0
+
+/** Only a complete rehearsal without differences has the tone of a pass. */
+export function verdictOf(summary: Summary): { tone: Tone; label: string } {
+  const { state, verdict = '' } = summary
+  if (state === 'running') return { tone: 'running', label: t('rehearsal.running') }
+  if (hasDifferences(summary)) return { tone: 'critical', label: t('rehearsal.verdict.different') }
+  if (state !== 'finished') return { tone: 'warning', label: t('rehearsal.canceled') }
+  return { tone: verdict === 'equal' ? 'ok' : 'warning', label: optionalText(`rehearsal.verdict.${verdict}`) ?? t('rehearsal.verdict.not_rehearsed') }
+}
+
+const countNames = ['equal', 'different', 'rejected', 'not_rehearsed'] as const
+
+/** For example "200 messages: 188 equal, 9 different, 3 now rejected". */
+export function countsText(summary: Summary): string {
+  const { total, state } = summary
+  const done = countNames.reduce((sum, name) => sum + summary[name], 0)
+  if (state === 'running') return total > 0 ? t('rehearsal.progress', { done, n: total }) : t('rehearsal.preparing')
+  if (done === 0) return t('rehearsal.none')
+  const counts = countNames.filter((name) => summary[name] > 0).map((name) => t(`rehearsal.count.${name}`, { n: summary[name] }))
+  return t('rehearsal.counts', { n: total, counts: counts.join(', ') })
+}
