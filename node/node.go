@@ -33,6 +33,7 @@ import (
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
 	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/internal/ops/rehearsal"
 	"signalbox.internal/node/internal/ops/rejoin"
 	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/ops/tunnel"
@@ -212,6 +213,7 @@ type Node struct {
 	messages     *messagelog.Log
 	failures     *failures.Manager
 	samples      *samples.Source
+	rehearsals   *rehearsal.Manager
 	seeds        *joining.Seeds
 	admission    *joining.Admission
 
@@ -270,6 +272,7 @@ func Open(ctx context.Context, opts Options) (*Node, error) {
 		n.openFigures,
 		n.openSchedule,
 		n.openMessages,
+		n.openRehearsals,
 		n.openEdges,
 		n.openGossip,
 		n.openGroup,

@@ -84,6 +84,7 @@ func (n *Node) parts() []any {
 		// What runs, counts and remembers.
 		n.engine,
 		n.python,
+		n.rehearsals,
 		n.audit,
 		n.health,
 		n.alerts,

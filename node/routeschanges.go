@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/ops/project/projectadmin"
 	"signalbox.internal/node/internal/ops/promotion"
 	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
+	"signalbox.internal/node/internal/ops/rehearsal/rehearsaladmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
 )
 
@@ -49,6 +50,12 @@ func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 		}.Routes(),
 		promotionadmin.Handlers{
 			Promotions: promotions,
+		}.Routes(),
+		rehearsaladmin.Handlers{
+			Rehearsals:   n.rehearsals,
+			Changes:      writer,
+			Promotions:   promotions,
+			Integrations: n.integrationHandlers(env, n.jobHandlers(env)),
 		}.Routes(),
 		revisionadmin.Handlers{
 			Changes:    writer,

@@ -52,6 +52,8 @@ type Summary struct {
 	Total        int       `json:"total" jsonschema:"number of samples; the counts add up to it when the rehearsal has finished"`
 	Counts
 	UpToFirstWrite int `json:"up_to_first_write" jsonschema:"how many of the equal samples were compared only up to their first write"`
+
+	Incomplete bool `json:"incomplete,omitempty" jsonschema:"it was cut short by a limit, a missing node, a cancellation or a change of the configuration, so a difference may have been missed"`
 }
 
 // Rehearsal is the progress and result of a rehearsal.

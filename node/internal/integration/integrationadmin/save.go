@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/rehearsal"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire"
@@ -30,6 +31,8 @@ type integrationSave struct {
 	change editor.Change
 	code   deployment.Code
 	out    integrations.Saved
+
+	proposal rehearsal.Proposal // the result of prepare
 
 	memoryEffect string // see [editor.MemoryEffect]
 }
@@ -51,6 +54,14 @@ func (h Handlers) saveIntegration(c *endpoint.Call, request wire.Body[integratio
 	}
 	s.forget()
 	return s.out, nil
+}
+
+// Propose plans the saving of an integration for a rehearsal, with the checks of a dry run.
+func (h Handlers) Propose(c *endpoint.Call, in integrations.SaveRequest) (rehearsal.Proposal, error) {
+	in.Model.Name, in.DryRun = odb.CleanName(in.Model.Name), true
+	s := &integrationSave{h: h, c: c, in: in}
+	err := s.prepare()
+	return s.proposal, err
 }
 
 // prepare makes every check that needs no write, and computes the difference.
@@ -75,7 +86,8 @@ func (s *integrationSave) prepare() error {
 	if s.code, err = h.Changes.Code.Read(c, snap, []api.Package{api.NewPackage(name, s.change.Files)}, false); err != nil {
 		return err
 	}
-	if _, err := h.Changes.Code.Compile(c, s.code); err != nil {
+	s.proposal = rehearsal.Proposal{Before: snap, Sources: s.code.ChangedSources()}
+	if s.proposal.Checked, err = h.Changes.Code.Compile(c, s.code); err != nil {
 		return err
 	}
 	s.out = integrations.Saved{
@@ -84,7 +96,7 @@ func (s *integrationSave) prepare() error {
 		Integration: compare.Packages(stored.OpenedFiles(), s.change.Files),
 	}
 	s.noteMemory(snap)
-	_, err = s.plan(snap)
+	s.proposal.Planned, err = s.plan(snap)
 	return err
 }
 

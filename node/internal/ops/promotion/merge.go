@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/ops/rehearsal"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/traffic/topics"
@@ -32,6 +33,7 @@ type mergeRun struct {
 	copied  deployment.Code
 	checked map[string]deploy.Checked // the packages that were compiled
 
+	planned   []odb.PlannedChange
 	promotion changeset.Promotion
 	out       api.Merge
 }
@@ -115,7 +117,7 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 	if r.promotion.Snap != nil { // describeCode has completed the first plan
 		out.Packages, out.MissingVariables = r.out.Packages, r.out.MissingVariables
 	}
-	r.out = out
+	r.out, r.planned = out, resolved.Planned
 	r.promotion = changeset.Promotion{
 		Snap: snap, Journal: journal, Changes: odb.Changes(resolved.Planned), Origins: result.Origins, Source: &r.in.Source, Request: r.request,
 	}
@@ -161,6 +163,18 @@ func (m *Manager) PlanMerge(c *endpoint.Call, in api.MergeRequest) (api.Merge, e
 		return api.Merge{}, err
 	}
 	return r.out, nil
+}
+
+// Propose plans a merge for a rehearsal. It rejects a plan that [Manager.Merge] would reject.
+func (m *Manager) Propose(c *endpoint.Call, in api.MergeRequest) (rehearsal.Proposal, error) {
+	r, err := m.newMergeRun(c, in)
+	if err != nil {
+		return rehearsal.Proposal{}, err
+	}
+	proposal := rehearsal.Proposal{
+		Before: r.promotion.Snap, Planned: r.planned, Sources: r.copied.ChangedSources(), Checked: r.checked, Digest: r.out.Digest,
+	}
+	return proposal, rejectPlan(r.out, in.Digest)
 }
 
 // replay reports whether the same request created the source's latest promotion, and sets its

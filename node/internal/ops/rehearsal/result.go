@@ -1,0 +1,73 @@
+package rehearsal
+
+import (
+	"cmp"
+	"slices"
+
+	"signalbox.internal/node/wire/rehearsals"
+)
+
+// combine merges the parts of a rehearsal, which are in the order of its nodes.
+func combine(h *header, parts []part) rehearsals.Rehearsal {
+	out := rehearsals.Rehearsal{Summary: h.Summary}
+	var found differences
+	omitted := slices.Clone(h.Scope.Omissions)
+	running, canceled := false, false
+	for _, p := range parts {
+		running, canceled = running || !p.Done, canceled || p.Canceled
+		out.Incomplete = out.Incomplete || p.Incomplete
+		out.Omitted = max(out.Omitted, p.Differences.Omitted)
+		for _, d := range p.Differences.Groups {
+			found.add(d)
+		}
+		for _, o := range p.Omissions {
+			omitted.add(o)
+		}
+	}
+	for i, s := range h.Scope.Sources {
+		all := combineSource(parts, i)
+		out.Sources = append(out.Sources, rehearsals.Source{Kind: s.Kind, Name: s.Name, Service: s.Service, Counts: all.Counts})
+		addCounts(&out.Counts, all.Counts)
+		out.Total += all.Total
+		out.UpToFirstWrite += all.UpToFirstWrite
+		if !running && all.Total == 0 && all.Empty != "" {
+			omitted.add(rehearsals.Omission{Source: s.Name, Reason: all.Empty})
+		}
+	}
+	found.sort()
+	out.Differences, out.Omitted, out.Omissions = found.Groups, out.Omitted+found.Omitted, omitted
+	switch {
+	case running:
+		out.State = rehearsals.Running
+	case canceled:
+		out.State, out.Verdict = rehearsals.Canceled, verdictOf(out)
+	default:
+		out.State, out.Verdict = rehearsals.Finished, verdictOf(out)
+	}
+	return out
+}
+
+// combineSource adds up the progress of one source. The first node also lists the shared files, so its reason
+// for having no samples takes precedence.
+func combineSource(parts []part, index int) (all progress) {
+	for _, p := range parts {
+		s := p.Sources[index]
+		addCounts(&all.Counts, s.Counts)
+		all.Total += s.Total
+		all.UpToFirstWrite += s.UpToFirstWrite
+		all.Empty = cmp.Or(all.Empty, s.Empty)
+	}
+	return all
+}
+
+func verdictOf(r rehearsals.Rehearsal) string {
+	switch {
+	case r.Different+r.Rejected > 0:
+		return rehearsals.VerdictDifferent
+	case r.Equal == 0:
+		return rehearsals.VerdictNotRehearsed
+	case r.NotRehearsed > 0 || len(r.Omissions) > 0:
+		return rehearsals.VerdictPartial
+	}
+	return rehearsals.VerdictEqual
+}

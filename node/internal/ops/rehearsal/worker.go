@@ -1,0 +1,255 @@
+package rehearsal
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/traffic/samples"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/textlimit"
+)
+
+// The causes that end a part early.
+var (
+	errCanceled    = errors.New("a user canceled the rehearsal")
+	errTimeLimit   = errors.New("the time limit was reached")
+	errSampleLimit = errors.New("the limit of samples was reached")
+	errOutdated    = errors.New("the configuration has changed")
+	errDraining    = errors.New("the node accepts no work")
+)
+
+// worker runs this node's part of one rehearsal.
+type worker struct {
+	cfg   Config
+	turn  chan struct{}
+	entry *entry
+	order order
+
+	change trial.Change
+	trial  *trial.Rehearsal
+	reads  []string // the connections that were read
+}
+
+// run returns when the part is done.
+func (w *worker) run(ctx context.Context) {
+	defer close(w.entry.done)
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	watcher.Go(func() {
+		select {
+		case <-w.entry.canceled:
+			cancel(errCanceled)
+		case <-ctx.Done():
+		}
+	})
+	limited, release := context.WithTimeoutCause(ctx, timeLimit, errTimeLimit)
+	defer release()
+	err := w.rehearse(limited)
+	if err != nil && limited.Err() != nil {
+		err = context.Cause(limited)
+	}
+	var final part
+	w.entry.update(func(p *part) { final = p.clone() })
+	if err != nil {
+		final.abort(w.omissionFor(err))
+	}
+	final.Done = true
+	w.audit(final)
+	w.entry.update(func(p *part) { *p = final })
+}
+
+func (w *worker) omissionFor(err error) rehearsals.Omission {
+	switch {
+	case errors.Is(err, errCanceled):
+		return rehearsals.Omission{Reason: rehearsals.ReasonCanceled}
+	case errors.Is(err, errTimeLimit):
+		return rehearsals.Omission{Reason: rehearsals.ReasonTimeLimit}
+	case errors.Is(err, errSampleLimit):
+		return rehearsals.Omission{Reason: rehearsals.ReasonSampleLimit}
+	case errors.Is(err, errOutdated):
+		return rehearsals.Omission{Reason: rehearsals.ReasonOutdated}
+	case errors.Is(err, errDraining), errors.Is(err, context.Canceled):
+		return nodeOmission(w.cfg.Node, "is stopping or out of rotation")
+	}
+	return nodeOmission(w.cfg.Node, "cannot rehearse the change: "+textlimit.Bytes(w.cfg.Mask(err.Error()), maxValue))
+}
+
+func (w *worker) rehearse(ctx context.Context) error {
+	h := w.order.Header
+	if err := w.cfg.Await(ctx, h.Summary.Revision); err != nil {
+		return fmt.Errorf("activate revision %d: %w", h.Summary.Revision, err)
+	}
+	before := w.cfg.Running()
+	if before.Revision() != h.Summary.Revision {
+		return errOutdated
+	}
+	planned := make([]odb.PlannedChange, len(w.order.Changes))
+	for i, c := range w.order.Changes {
+		planned[i].Change = c
+	}
+	w.change = trial.Change{Before: before, After: promote.After(before, planned), Sources: w.order.Sources, WithoutReads: h.Summary.WithoutReads}
+	permission := content.For(h.User.Role, odb.Role(odb.MonitoringOf(before).Messages.ReadRole))
+	q := w.list(ctx, permission)
+	if err := w.check(ctx); err != nil || q.next() == nil {
+		return err
+	}
+	var err error
+	if w.trial, err = w.cfg.Trials.Rehearse(ctx, w.change, permission); err != nil {
+		return err
+	}
+	defer w.trial.Close()
+	return w.compareAll(ctx, q)
+}
+
+// check returns the reason why the part must not continue, if any. Connections and samples always follow the
+// active configuration, so a result is valid only while that is the planned one.
+func (w *worker) check(ctx context.Context) error {
+	switch {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case w.cfg.Running().Revision() != w.order.Header.Summary.Revision:
+		return errOutdated
+	case !w.cfg.AcceptsWork():
+		return errDraining
+	}
+	return nil
+}
+
+// list finds this node's samples of each source.
+func (w *worker) list(ctx context.Context, permission content.Permission) (q queue) {
+	first := w.order.Header.Nodes[0].ID == w.cfg.ID
+	for i, s := range w.order.Header.Scope.Sources {
+		b := &backlog{index: i}
+		var empty string
+		var err error
+		if s.Kind == kindChannel {
+			b.samples, empty, err = w.cfg.Samples.List(ctx, s.Name, first, permission)
+		} else if first {
+			b.samples = []samples.Sample{{ID: s.Name}}
+		}
+		if ctx.Err() != nil {
+			break
+		}
+		w.entry.update(func(p *part) {
+			p.Sources[i].Total, p.Sources[i].Empty = len(b.samples), empty
+			if err != nil {
+				p.Omissions.add(rehearsals.Omission{Source: s.Name, Reason: samples.ReasonOf(err), Detail: w.cfg.Node})
+				p.Incomplete = true
+			}
+		})
+		q = append(q, b)
+	}
+	return q
+}
+
+func (w *worker) compareAll(ctx context.Context, q queue) error {
+	deadline, _ := ctx.Deadline()
+	for compared := 0; ; compared++ {
+		b := q.next()
+		switch {
+		case b == nil:
+			return nil
+		case compared == maxSamples:
+			return errSampleLimit
+		}
+		select {
+		case w.turn <- struct{}{}:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+		err := w.compareNext(ctx, b, q.allowance(time.Until(deadline)))
+		<-w.turn
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// compareNext compares and records the next sample of a source, and then yields to production.
+func (w *worker) compareNext(ctx context.Context, b *backlog, allowance time.Duration) error {
+	limited, cancel := context.WithTimeout(ctx, allowance)
+	defer cancel()
+	sample, start := b.samples[0], time.Now()
+	result := w.compare(limited, w.order.Header.Scope.Sources[b.index], sample)
+	took := time.Since(start)
+	if err := w.check(ctx); err != nil {
+		return err
+	}
+	dropped := b.advance(result.Outcome, took)
+	w.entry.update(func(p *part) {
+		p.record(b.index, sample.ID, result, w.cfg.Mask)
+		if dropped {
+			p.skip(b.index, rehearsals.Omission{Reason: rehearsals.ReasonTimeLimit})
+		}
+	})
+	if w.cfg.Busy() {
+		backoff.Sleep(ctx, min(yieldFactor*took, maxYield))
+	}
+	return nil
+}
+
+func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) trial.Result {
+	if s.Kind == kindJob {
+		before, _ := odb.Find[*odb.JobSpec](w.change.Before, s.Kind, s.Name)
+		after, _ := odb.Find[*odb.JobSpec](w.change.After, s.Kind, s.NewName)
+		if before == nil || after == nil { // only a newer release can read it
+			return trial.Result{Reason: rehearsals.ReasonUnreadable}
+		}
+		return w.trial.CompareJob(ctx, s.Name, before, after)
+	}
+	before, _ := odb.Find[*odb.ChannelSpec](w.change.Before, s.Kind, s.Name)
+	after, _ := odb.Find[*odb.ChannelSpec](w.change.After, s.Kind, s.NewName)
+	switch {
+	case sample.Reason != "":
+		return trial.Result{Reason: sample.Reason}
+	case before == nil || after == nil:
+		return trial.Result{Reason: rehearsals.ReasonUnreadable}
+	}
+	result := w.trial.Compare(ctx, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
+		if proposed {
+			return w.cfg.Samples.Replay(ctx, sample, after, services, run)
+		}
+		return w.cfg.Samples.Replay(ctx, sample, before, services, run)
+	})
+	if result.Err != nil && ctx.Err() == nil {
+		result.Reason = samples.ReasonOf(result.Err)
+	}
+	return result
+}
+
+// audit records what this node has rehearsed, without values.
+func (w *worker) audit(p part) {
+	var counts rehearsals.Counts
+	var sources []string
+	for _, s := range p.Sources {
+		addCounts(&counts, s.Counts)
+		if s.Total > 0 {
+			sources = append(sources, s.Name)
+		}
+	}
+	if len(sources) == 0 {
+		return
+	}
+	detail := fmt.Sprintf("samples rehearsed on %s, equal %d, different %d, rejected %d, not rehearsed %d, sources %s",
+		w.cfg.Node, counts.Equal, counts.Different, counts.Rejected, counts.NotRehearsed, endpoint.Shorten(sources))
+	if len(w.reads) > 0 {
+		detail += ", connections read " + endpoint.Shorten(w.reads)
+	}
+	h := w.order.Header
+	w.cfg.Audit(odb.AuditEntry{
+		Actor: h.User.Actor.Name, Source: h.User.Actor.Source, Addr: h.User.Actor.Addr,
+		Action: "rehearseSamples", Subject: "rehearsal/" + h.Summary.ID, Outcome: odb.AuditDone, Detail: detail,
+	})
+}
