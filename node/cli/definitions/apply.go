@@ -71,11 +71,24 @@ func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given 
 func (a *app) applyMerge(ctx context.Context, c *client.Client, f *applyFlags, in input) error {
 	request := f.mergeRequest(in)
 	request.Reason, request.Revision, request.Force = f.reason, f.revision, f.force
+	var rehearsed mergeOutput
+	if f.rehearse {
+		var err error
+		if rehearsed, err = a.passRehearsal(ctx, c, &f.fileFlags, in, request); err != nil {
+			return err
+		}
+		request.Digest, request.Revision = rehearsed.Rehearsal.Digest, rehearsed.Rehearsal.Revision
+	}
 	merged, err := c.Merge(ctx, request)
+	if f.rehearse && command.ExitCode(err) == command.ExitConflict {
+		return command.Failf(command.ExitFailed, "apply: the rehearsed plan is outdated; nothing was changed: %w", err).Trying("repeat the command")
+	}
 	if err != nil {
 		return a.mergeFailed(in, "apply", err)
 	}
 	applied := api.Applied{Revision: merged.Revision, Changes: merged.Changes}
 	verify := func() (*api.CallVerification, error) { return a.verify(ctx, c, f, in, applied) }
-	return a.showAndVerify(f, verify, func(v *api.CallVerification) error { return a.showMerge(in, mergeOutput{merged, v}) })
+	return a.showAndVerify(f, verify, func(v *api.CallVerification) error {
+		return a.showMerge(in, mergeOutput{Merge: merged, Rehearsal: rehearsed.Rehearsal, Verification: v})
+	})
 }

@@ -46,15 +46,16 @@ func lacksSource(err error) bool {
 // mergeOutput is the JSON output of a merge or revert.
 type mergeOutput struct {
 	api.Merge
+	Rehearsal    *rehearsalOutput      `json:"rehearsal,omitempty"`
 	Verification *api.CallVerification `json:"verification,omitempty"`
 }
 
 func (a *app) planMerge(ctx context.Context, c *client.Client, files *fileFlags, in input) error {
-	plan, err := c.PlanMerge(ctx, files.mergeRequest(in))
+	plan, err := a.planAndRehearse(ctx, c, files, files.mergeRequest(in))
 	if err != nil {
 		return a.mergeFailed(in, "plan", err)
 	}
-	return a.showMerge(in, mergeOutput{Merge: plan})
+	return a.showMerge(in, plan)
 }
 
 // mergeFailed shows the plan that a rejection contains, if any, and returns the command's error.
@@ -74,7 +75,13 @@ func (a *app) mergeFailed(in input, op string, err error) error {
 // showMerge writes a plan or its outcome, and returns an error if it has conflicts or errors.
 func (a *app) showMerge(in input, m mergeOutput) error {
 	a.warnOfMerge(in, m.Merge)
-	if err := a.Show(m, func(o *screen.Screen) { mergeText(o, m.Merge) }); err != nil {
+	text := func(o *screen.Screen) {
+		mergeText(o, m.Merge)
+		if m.Rehearsal != nil {
+			rehearsalText(o, m.Rehearsal)
+		}
+	}
+	if err := a.Show(m, text); err != nil {
 		return err
 	}
 	var details strings.Builder

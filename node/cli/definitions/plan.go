@@ -19,6 +19,9 @@ type fileFlags struct {
 	merge     bool
 	untracked bool
 	answers   api.MergeAnswers
+
+	rehearse     bool
+	withoutReads bool
 }
 
 func (f *fileFlags) add(cmd *cobra.Command) {
@@ -28,6 +31,8 @@ func (f *fileFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.prune, "prune", false, "also delete definitions that are missing from the files, for the kinds that the files contain; with --merge, only what the project created and has since deleted")
 	cmd.Flags().BoolVar(&f.merge, "merge", false, "with --project, copy only what changed in the project, and retain the cluster's own changes")
 	cmd.Flags().BoolVar(&f.untracked, "untracked", false, "with --merge, ignore earlier promotions and do not record this one, as for copying a hotfix back")
+	cmd.Flags().BoolVar(&f.rehearse, "rehearse", false, "with --merge, compare the current and the proposed version on the cluster's retained samples, without effects")
+	cmd.Flags().BoolVar(&f.withoutReads, "without-reads", false, "with --rehearse, send no query or request; samples that need one are not rehearsed")
 	addAnswerFlags(cmd, &f.answers, "the project's")
 }
 
@@ -41,6 +46,12 @@ func (f *fileFlags) read(a *app, given []string) (input, error) {
 	}
 	if f.untracked && (!f.merge || f.prune) {
 		return input{}, command.Usagef("--untracked requires --merge and cannot be combined with --prune")
+	}
+	if f.rehearse && !f.merge {
+		return input{}, command.Usagef("--rehearse requires --project and --merge")
+	}
+	if f.withoutReads && !f.rehearse {
+		return input{}, command.Usagef("--without-reads requires --rehearse")
 	}
 	paths := append(append([]string{}, f.files...), given...)
 	if f.project != "" {
@@ -63,10 +74,11 @@ all files are reported together. The exit code is 0 whether or not there are
 changes.
 
 With --project, the cluster also compiles the project's changed packages, and
-the plan shows their changes as a unified diff.` + mergeLong,
+the plan shows their changes as a unified diff.` + mergeLong + rehearseLong,
 		Example: `  signalbox plan -f config/
   signalbox plan -f channels.yaml -f security.yaml --prune
   signalbox plan --project shop --merge
+  signalbox plan --project shop --merge --rehearse
   signalbox export | signalbox plan -f -
   signalbox plan -f config/ -o json | jq '.changes | length'`,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -130,11 +142,12 @@ func newApply(a *app) *cobra.Command {
 	var flags applyFlags
 	cmd := &cobra.Command{
 		Use: "apply {-f PATH... | --project DIR}", Short: "Apply definitions from files, or a project",
-		Long: applyLong + mergeLong,
+		Long: applyLong + mergeLong + rehearseLong + applyRehearsedLong,
 		Example: `  signalbox plan -f config/                  preview the changes first
   signalbox apply -f config/ --reason "release 12"
   signalbox apply -f config/ --prune --revision 812
   signalbox apply --project shop --merge --reason "release 12"
+  signalbox apply --project shop --merge --rehearse
   signalbox apply --project shop --merge --keep package/billing --verify-for 2m`,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			return a.apply(ctx, c, &flags, given)

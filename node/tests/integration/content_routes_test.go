@@ -112,6 +112,9 @@ func (s *site) reads(w markedWork) map[string][]request {
 		"previewIntegration": bodies(w.samples, func(id string) integrations.PreviewRequest {
 			return integrations.PreviewRequest{Model: w.model, Sample: &integrations.Sample{Message: id}}
 		}),
+		"startRehearsal":  {{body: markedChange()}},
+		"showRehearsal":   fills(w.rehearsal),
+		"cancelRehearsal": fills(w.rehearsal), // it has finished
 		"tryPackage": bodies(s.unresolvedOf("accept"), func(id string) api.TrialRequest {
 			code := strings.Replace(markedCode, "o.fail", "false", 1) // it returns its input
 			return api.TrialRequest{Package: client.NewPackage("marked", map[string][]byte{"index.ts": []byte(code)}), Message: id}

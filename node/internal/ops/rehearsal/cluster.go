@@ -64,6 +64,9 @@ func (m *Manager) Start(ctx context.Context, p Proposal, user User, withoutReads
 	// Show reports a node that did not accept its part.
 	askAll(ctx, m.cfg.Nodes, startPath, o, func(context.Context) (struct{}, error) { return struct{}{}, nil })
 	out, _, err := m.Show(ctx, h.Summary.ID)
+	if err != nil { // the caller has left, and cannot cancel it without the ID
+		m.Cancel(context.WithoutCancel(ctx), h.Summary.ID)
+	}
 	return out, err
 }
 

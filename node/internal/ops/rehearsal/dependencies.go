@@ -53,13 +53,13 @@ func newDependencies(ctx context.Context, cfg Config, p Proposal, after *odb.Sna
 	d := &dependencies{uses: edges{}, users: edges{}, possibleUsers: edges{}, changed: changed}
 	d.addReferences(p.Before)
 	d.addReferences(after)
-	services := odb.Each[*odb.ServiceSpec](p.Before)
+	builtin := service.Builtin().Package()
 	mentioned := map[string][]string{} // by hash
-	for _, s := range services {
+	for _, s := range odb.Each[*odb.ServiceSpec](p.Before) {
 		info, _ := cfg.Services.Get(s.Name)
 		uses, known := cfg.Services.Uses(s.Name)
 		switch {
-		case isBuiltin(s):
+		case s.S.Engine == "go" && info.Package == builtin: // these use no definitions
 		case !known:
 			d.addPossible(s.Key(), d.codeKeys())
 		case len(uses) == 0: // also if its declaration was not recognized
@@ -77,11 +77,6 @@ func newDependencies(ctx context.Context, cfg Config, p Proposal, after *odb.Sna
 		}
 	}
 	return d
-}
-
-// isBuiltin reports whether a service is part of the product. Such a service uses no definitions.
-func isBuiltin(s odb.Named[*odb.ServiceSpec]) bool {
-	return s.S.Engine == "go" && strings.HasPrefix(s.Name, "signalbox.")
 }
 
 func (d *dependencies) add(user, used string) {

@@ -1,0 +1,129 @@
+package definitions
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/odb/backoff"
+)
+
+const rehearseLong = `
+
+With --rehearse, the cluster also runs its retained samples through the current
+and the proposed version, without writes, and reports the differences. This
+requires the developer role and the permission to read message content.`
+
+const applyRehearsedLong = `
+The change is then applied only if at least one sample was rehearsed, all of
+those were equal, and the rehearsal was not cut short. Otherwise nothing is
+changed and the exit code is 1.`
+
+const (
+	maxPollInterval  = 500 * time.Millisecond
+	progressInterval = 2 * time.Second
+	cancelTimeout    = 15 * time.Second
+)
+
+// rehearsalOutput is a rehearsal whose JSON always has its lists.
+type rehearsalOutput struct {
+	rehearsals.Rehearsal
+	Differences []rehearsals.Difference `json:"differences"`
+	Omissions   []rehearsals.Omission   `json:"omissions"`
+}
+
+// planAndRehearse plans a merge. If requested, it rehearses a plan without conflicts and errors.
+func (a *app) planAndRehearse(ctx context.Context, c *client.Client, f *fileFlags, request api.MergeRequest) (out mergeOutput, err error) {
+	if out.Merge, err = c.PlanMerge(ctx, request); err != nil || !f.rehearse || out.Conflicts+len(out.Errors) > 0 {
+		return out, err
+	}
+	request.Digest, request.Revision = out.Digest, out.Revision
+	start := wire.Body[rehearsals.Request]{Body: rehearsals.Request{Merge: &request, WithoutReads: f.withoutReads}}
+	r, err := client.Call(ctx, c, rehearsals.StartRehearsal, start)
+	if command.ExitCode(err) == command.ExitNotFound {
+		return out, command.Failf(command.ExitFailed, "this cluster's release does not support --rehearse; nothing was changed").
+			Trying("upgrade the cluster, or omit --rehearse")
+	}
+	if err != nil {
+		return out, err
+	}
+	if r, err = a.awaitRehearsal(ctx, c, r); err != nil {
+		return out, err
+	}
+	out.Rehearsal = &rehearsalOutput{Rehearsal: r, Differences: command.NotNil(r.Differences), Omissions: command.NotNil(r.Omissions)}
+	return out, nil
+}
+
+// awaitRehearsal shows the progress until a rehearsal has ended. If it cannot, it cancels the rehearsal.
+func (a *app) awaitRehearsal(ctx context.Context, c *client.Client, r rehearsals.Rehearsal) (rehearsals.Rehearsal, error) {
+	id := rehearsals.IDInput{ID: r.ID}
+	if r.State == rehearsals.Running {
+		a.Note("rehearsing; press Ctrl-C to cancel")
+	}
+	noted := time.Now()
+	for pause := 20 * time.Millisecond; r.State == rehearsals.Running; pause = min(2*pause, maxPollInterval) {
+		backoff.Sleep(ctx, pause)
+		var err error
+		if r, err = client.Call(ctx, c, rehearsals.ShowRehearsal, id); err != nil {
+			a.cancelRehearsal(ctx, c, id)
+			if ctx.Err() != nil {
+				return r, ctx.Err()
+			}
+			return r, command.Failf(command.ExitFailed, "the rehearsal has no result; nothing was changed: %s", err.Error()).Trying("repeat the command")
+		}
+		if time.Since(noted) >= progressInterval {
+			noted = time.Now()
+			a.Note("rehearsing: %d of %s", r.Equal+r.Different+r.Rejected+r.NotRehearsed, screen.Plural(r.Total, "sample"))
+		}
+	}
+	return r, nil
+}
+
+func (a *app) cancelRehearsal(ctx context.Context, c *client.Client, id rehearsals.IDInput) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cancelTimeout)
+	defer cancel()
+	if _, err := client.Call(ctx, c, rehearsals.CancelRehearsal, id); err != nil {
+		a.Warn("cannot cancel the rehearsal, which stops at its time limit: %s", screen.Clean(err.Error()))
+		return
+	}
+	a.Note("canceled the rehearsal")
+}
+
+// passRehearsal returns a rehearsed plan that may be applied. It shows any other, and returns the command's error.
+func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *fileFlags, in input, request api.MergeRequest) (mergeOutput, error) {
+	plan, err := a.planAndRehearse(ctx, c, f, request)
+	if err != nil {
+		return plan, a.mergeFailed(in, "apply", err)
+	}
+	if plan.Rehearsal == nil { // it has conflicts or errors, which showMerge returns
+		return plan, a.showMerge(in, plan)
+	}
+	cause, advice := obstacle(plan.Rehearsal.Summary)
+	if cause == "" {
+		return plan, nil
+	}
+	if err := a.showMerge(in, plan); err != nil {
+		return plan, err
+	}
+	return plan, command.Failf(command.ExitFailed, "%s; nothing was changed", cause).Trying("%s", advice)
+}
+
+// obstacle returns why a rehearsal does not allow applying its plan, and what to try. cause is empty if it does.
+func obstacle(r rehearsals.Summary) (cause, advice string) {
+	switch {
+	case r.Verdict == rehearsals.VerdictDifferent:
+		return fmt.Sprintf("the rehearsal found differences in %s", screen.Plural(r.Different+r.Rejected, "sample")),
+			"correct the project; if the differences are intended, apply without --rehearse"
+	case r.State != rehearsals.Finished || r.Incomplete:
+		return "the rehearsal was cut short", "resolve the reasons listed as not rehearsed, and repeat the command"
+	case r.Verdict != rehearsals.VerdictEqual && r.Verdict != rehearsals.VerdictPartial:
+		return "no sample was rehearsed", "resolve the reasons listed as not rehearsed, or apply without --rehearse"
+	}
+	return "", ""
+}
