@@ -112,7 +112,7 @@ func (s *site) reads(w markedWork) map[string][]request {
 		"previewIntegration": bodies(w.samples, func(id string) integrations.PreviewRequest {
 			return integrations.PreviewRequest{Model: w.model, Sample: &integrations.Sample{Message: id}}
 		}),
-		"startRehearsal":  {{body: markedChange()}},
+		"startRehearsal":  {{body: packageChange("marked", markedCode)}}, // it affects nothing, so it does not keep running
 		"showRehearsal":   fills(w.rehearsal),
 		"cancelRehearsal": fills(w.rehearsal), // it has finished
 		"tryPackage": bodies(s.unresolvedOf("accept"), func(id string) api.TrialRequest {

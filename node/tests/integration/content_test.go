@@ -63,6 +63,7 @@ var marks = map[string]mark{
 	"HIDDEN-run":      {nobody, ""},
 	"61616 51515":     {nobody, ""}, // written with content=none
 	"62626 42424":     {nobody, ""}, // written with redact
+	"OWN-sample":      {nobody, ""}, // in a rehearsal that another user started
 
 	"KEY-request":  {supporter, "listMessages trace"},
 	"KEY-once":     {supporter, "listMessages listOnce"},

@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/invocations"
+	"signalbox.internal/node/wire/rehearsals"
 	"signalbox.internal/node/wire/workflows"
 )
 
@@ -50,6 +51,7 @@ const markedDefinitions = `
 - {kind: outgoing, name: partner, spec: {url: %q, allow: [127.0.0.1], ping_every: 0s, breaker: {failures: 0}}}
 - {kind: outgoing, name: plc, spec: {type: modbus, host: 127.0.0.1, port: %s, allow: [127.0.0.1], ping_every: 0s, modbus: {writable: true}}}
 - {kind: channel, name: accept, spec: {method: POST, path: /accept, service: accept, track: {patient: patient}, messages: {redact: [iban]}}}
+- {kind: channel, name: sampled, spec: {method: POST, path: /sampled, service: accept, messages: {samples: 5}}}
 - {kind: channel, name: private, spec: {method: POST, path: /private, service: accept, messages: {content: none}}}
 - {kind: channel, name: queue, spec: {transport: topic, topic: {name: queue}, service: accept, attempts: 1, track: {patient: patient}}}
 - {kind: channel, name: pay, spec: {method: POST, path: /pay, service: pay, track: {patient: patient}}}
@@ -67,6 +69,7 @@ type markedWork struct {
 	outcomes       []string
 	jobRun         string
 	invocation     string
+	rehearsal      string // started by the administrator
 	model          model.Model
 }
 
@@ -104,10 +107,25 @@ func (s *site) sendMarks() markedWork {
 	var invocation api.Started
 	s.must(json.Unmarshal(started.Body, &invocation))
 	work.invocation = invocation.CID
+	work.rehearsal = s.rehearseMarkedSample()
 	s.startMarkedRuns()
 	s.dropMarkedFiles(&work)
 	s.findMarkedWork(&work)
 	return work
+}
+
+// markedChange drops the note from the response, so the example of its rehearsal has the note.
+func markedChange() rehearsals.Request {
+	return packageChange("marked", strings.Replace(markedCode, "return o;", "return {};", 1))
+}
+
+// rehearseMarkedSample returns the ID of a rehearsal whose result has a mark that only its starter may see.
+func (s *site) rehearseMarkedSample() string {
+	s.t.Helper()
+	s.Do(http.MethodPost, "/sampled", `{"note": "OWN-sample"}`, "Content-Type", "application/json")
+	r := s.awaitSamples(markedChange(), "sampled", 1)
+	kittest.WantText(s.t, kittest.JSON(s.t, r), "OWN-sample")
+	return r.ID
 }
 
 func (s *site) startMarkedRuns() {

@@ -10,6 +10,7 @@ const (
 
 	timeLimit  = 5 * time.Minute // of a rehearsal
 	maxSamples = 20_000          // that a rehearsal compares
+	maxOpen    = 8               // sources whose samples are in memory at a time
 
 	// A source is stopped after maxSlowFailures samples that each failed after slowFailure or more, as looping code does.
 	maxSlowFailures = 3

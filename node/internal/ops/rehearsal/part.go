@@ -24,6 +24,7 @@ type part struct {
 type progress struct {
 	rehearsals.Counts
 	Name           string `json:"name"`
+	Listed         bool   `json:"listed"` // Total is known
 	Total          int    `json:"total"`
 	UpToFirstWrite int    `json:"up_to_first_write"`
 	Empty          string `json:"empty,omitempty"` // the reason if it has no samples
@@ -108,14 +109,14 @@ func (p *part) skip(index int, why rehearsals.Omission) {
 
 // abort finishes a part early, and counts all remaining samples as not rehearsed.
 func (p *part) abort(why rehearsals.Omission) {
-	skipped := false
+	reported := false
 	for i, s := range p.Sources {
 		if s.remaining() > 0 {
 			p.skip(i, why)
-			skipped = true
+			reported = true
 		}
 	}
-	if !skipped { // its samples were not listed yet
+	if !reported || slices.ContainsFunc(p.Sources, func(s progress) bool { return !s.Listed }) {
 		p.Omissions.add(why)
 	}
 	p.Done, p.Incomplete, p.Canceled = true, true, why.Reason == rehearsals.ReasonCanceled

@@ -17,21 +17,30 @@ type backlog struct {
 	slowFailures int
 }
 
-// queue divides a node's time evenly among the sources.
-type queue []*backlog
+// queue divides a node's time evenly among the sources. It lists their samples as they are needed.
+type queue struct {
+	sources int
+	listed  int
+	open    []*backlog
+}
 
-// next returns the source with samples that has used the least time, or nil.
-func (q *queue) next() *backlog {
-	*q = slices.DeleteFunc(*q, func(b *backlog) bool { return len(b.samples) == 0 })
-	if len(*q) == 0 {
+// next returns the open source that has used the least time, or nil if no sample remains.
+func (q *queue) next(list func(index int) []samples.Sample) *backlog {
+	q.open = slices.DeleteFunc(q.open, func(b *backlog) bool { return len(b.samples) == 0 })
+	for ; q.listed < q.sources && len(q.open) < maxOpen; q.listed++ {
+		if found := list(q.listed); len(found) > 0 {
+			q.open = append(q.open, &backlog{index: q.listed, samples: found})
+		}
+	}
+	if len(q.open) == 0 {
 		return nil
 	}
-	return slices.MinFunc(*q, func(a, b *backlog) int { return cmp.Compare(a.spent, b.spent) })
+	return slices.MinFunc(q.open, func(a, b *backlog) int { return cmp.Compare(a.spent, b.spent) })
 }
 
 // allowance returns how much of the remaining time the next sample may use.
 func (q *queue) allowance(remaining time.Duration) time.Duration {
-	if len(*q) > 1 {
+	if len(q.open) > 1 {
 		return remaining / 2
 	}
 	return remaining

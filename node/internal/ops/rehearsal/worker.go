@@ -35,9 +35,10 @@ type worker struct {
 	entry *entry
 	order order
 
-	change trial.Change
-	trial  *trial.Rehearsal
-	reads  []string // the connections that were read
+	permission content.Permission
+	change     trial.Change
+	trial      *trial.Rehearsal
+	reads      []string // the connections that were read
 }
 
 // run returns when the part is done.
@@ -100,13 +101,14 @@ func (w *worker) rehearse(ctx context.Context) error {
 		planned[i].Change = c
 	}
 	w.change = trial.Change{Before: before, After: promote.After(before, planned), Sources: w.order.Sources, WithoutReads: h.Summary.WithoutReads}
-	permission := content.For(h.User.Role, odb.Role(odb.MonitoringOf(before).Messages.ReadRole))
-	q := w.list(ctx, permission)
-	if err := w.check(ctx); err != nil || q.next() == nil {
+	w.permission = content.For(h.User.Role, odb.Role(odb.MonitoringOf(before).Messages.ReadRole))
+	q := &queue{sources: len(h.Scope.Sources)}
+	first := q.next(func(index int) []samples.Sample { return w.list(ctx, index) })
+	if err := w.check(ctx); err != nil || first == nil { // without samples, nothing is compiled
 		return err
 	}
 	var err error
-	if w.trial, err = w.cfg.Trials.Rehearse(ctx, w.change, permission); err != nil {
+	if w.trial, err = w.cfg.Trials.Rehearse(ctx, w.change, w.permission); err != nil {
 		return err
 	}
 	defer w.trial.Close()
@@ -127,40 +129,36 @@ func (w *worker) check(ctx context.Context) error {
 	return nil
 }
 
-// list finds this node's samples of each source.
-func (w *worker) list(ctx context.Context, permission content.Permission) (q queue) {
-	first := w.order.Header.Nodes[0].ID == w.cfg.ID
-	for i, s := range w.order.Header.Scope.Sources {
-		b := &backlog{index: i}
-		var empty string
-		var err error
-		if s.Kind == kindChannel {
-			b.samples, empty, err = w.cfg.Samples.List(ctx, s.Name, first, permission)
-		} else if first {
-			b.samples = []samples.Sample{{ID: s.Name}}
-		}
-		if ctx.Err() != nil {
-			break
-		}
-		w.entry.update(func(p *part) {
-			p.Sources[i].Total, p.Sources[i].Empty = len(b.samples), empty
-			if err != nil {
-				p.Omissions.add(rehearsals.Omission{Source: s.Name, Reason: samples.ReasonOf(err), Detail: w.cfg.Node})
-				p.Incomplete = true
-			}
-		})
-		q = append(q, b)
+// list returns this node's samples of a source, and records their number.
+func (w *worker) list(ctx context.Context, index int) (found []samples.Sample) {
+	s, first := w.order.Header.Scope.Sources[index], w.order.Header.Nodes[0].ID == w.cfg.ID
+	var empty string
+	var err error
+	if s.Kind == kindChannel && ctx.Err() == nil {
+		found, empty, err = w.cfg.Samples.List(ctx, s.Name, first, w.permission)
+	} else if first {
+		found = []samples.Sample{{ID: s.Name}}
 	}
-	return q
+	if ctx.Err() != nil {
+		return nil
+	}
+	w.entry.update(func(p *part) {
+		p.Sources[index].Listed, p.Sources[index].Total, p.Sources[index].Empty = true, len(found), empty
+		if err != nil {
+			p.Omissions.add(rehearsals.Omission{Source: s.Name, Reason: samples.ReasonOf(err), Detail: "on " + w.cfg.Node})
+			p.Incomplete = true
+		}
+	})
+	return found
 }
 
-func (w *worker) compareAll(ctx context.Context, q queue) error {
+func (w *worker) compareAll(ctx context.Context, q *queue) error {
 	deadline, _ := ctx.Deadline()
 	for compared := 0; ; compared++ {
-		b := q.next()
+		b := q.next(func(index int) []samples.Sample { return w.list(ctx, index) })
 		switch {
 		case b == nil:
-			return nil
+			return w.check(ctx)
 		case compared == maxSamples:
 			return errSampleLimit
 		}

@@ -1,0 +1,100 @@
+package rehearsal
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/traffic/samples"
+	"signalbox.internal/node/wire/rehearsals"
+)
+
+func oneChannel() *header {
+	return &header{Scope: scope{Sources: []source{{Kind: kindChannel, Name: "orders"}}}}
+}
+
+func maskKey(text string) string { return strings.ReplaceAll(text, "12345", "•••") }
+
+func TestMissingNodeRetainsItsDifferences(t *testing.T) {
+	t.Parallel()
+	for why, missing := range map[string]peer.Reply[report]{
+		"is down":       {Err: errors.New("connection refused")},
+		"has restarted": {},
+		"older release": {Err: &peer.Refusal{Status: http.StatusNotFound}},
+	} {
+		h, node := oneChannel(), participant{ID: "2", Name: "second"}
+		p := newPart(h.Scope.Sources)
+		p.Sources[0].Listed, p.Sources[0].Total = true, 5
+		p.record(0, "cid", trial.Result{Outcome: trial.Different, Differences: []trial.Difference{{Field: "price"}}}, maskKey)
+		e := &entry{header: h, peers: map[string]part{}}
+		if got := combine(h, []part{e.partOf(node, peer.Reply[report]{Answer: report{Header: h, Part: p}})}); got.State != rehearsals.Running {
+			t.Errorf("got %+v; want it to be running", got)
+		}
+		e.partOf(node, missing) // a second reading must not count the rest twice
+		got := combine(h, []part{e.partOf(node, missing)})
+		if got.Verdict != rehearsals.VerdictDifferent || !got.Incomplete || got.Counts != (rehearsals.Counts{Different: 1, NotRehearsed: 4}) ||
+			len(got.Omissions) != 1 || got.Omissions[0].Count != 4 || !strings.Contains(got.Omissions[0].Text, why) {
+			t.Errorf("%s: got %+v", why, got)
+		}
+	}
+}
+
+func TestResultIsLimited(t *testing.T) {
+	t.Parallel()
+	h := oneChannel()
+	p := newPart(h.Scope.Sources)
+	long := json.RawMessage(strconv.Quote(strings.Repeat("ż", 10*maxValue)))
+	for i := range 2 * (maxGroups + 7) {
+		name := strconv.Itoa(i / 2)
+		d := trial.Difference{Field: name, Before: long, After: json.RawMessage("12345")}
+		p.record(0, "cid", trial.Result{Outcome: trial.Different, Differences: []trial.Difference{d}}, maskKey)
+		p.record(0, "cid", trial.Result{Reason: rehearsals.ReasonOperation, Detail: name}, maskKey)
+	}
+	got := combine(h, []part{p})
+	omitted := 0
+	for _, o := range got.Omissions {
+		omitted += o.Count
+	}
+	if len(got.Differences) != maxGroups || got.Omitted != 7 || len(got.Omissions) > maxOmissions+1 || omitted != got.NotRehearsed {
+		t.Errorf("got %d groups and %d omitted, and %d omissions of %d samples", len(got.Differences), got.Omitted, len(got.Omissions), omitted)
+	}
+	if e := got.Differences[0].Example; len(e.Before) > maxValue+16 || !json.Valid(e.Before) || string(e.After) != `"•••"` {
+		t.Errorf("got the example %s and %s", e.Before, e.After)
+	}
+}
+
+func TestLoopingSourceLeavesTimeForOthers(t *testing.T) {
+	t.Parallel()
+	const each, looping = 100, 0
+	q := &queue{sources: maxOpen + 2}
+	list := func(int) []samples.Sample { return make([]samples.Sample, each) }
+	compared, remaining := make([]int, q.sources), timeLimit
+	for b := q.next(list); b != nil; b = q.next(list) {
+		outcome, took := trial.Equal, 10*time.Millisecond
+		if b.index == looping { // it uses all that it gets
+			outcome, took = trial.NotRehearsed, q.allowance(remaining)
+		}
+		if remaining -= took; remaining <= 0 {
+			break
+		}
+		compared[b.index]++
+		b.advance(outcome, took)
+	}
+	for index, count := range compared {
+		if index != looping && count != each {
+			t.Errorf("source %d has compared %d samples; want %d", index, count, each)
+		}
+	}
+	b := &backlog{samples: list(looping)}
+	for i := 1; i <= maxSlowFailures; i++ {
+		if dropped := b.advance(trial.Rejected, slowFailure); dropped != (i == maxSlowFailures) {
+			t.Errorf("after %d slow failures, got dropped=%t", i, dropped)
+		}
+	}
+}

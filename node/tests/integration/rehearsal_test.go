@@ -1,0 +1,244 @@
+package integration_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/odb"
+)
+
+const countries = `{kind: dictionary, name: countries, spec: {table: "shop,erp\nPL,616\nDE,276\n"}}`
+
+// ordersChange returns a promotion of the integration "orders", after replacing pairs of text in its model.
+func (s *site) ordersChange(replacements ...string) rehearsals.Request {
+	s.t.Helper()
+	m := kittest.Must(generate.Parse([]byte(strings.NewReplacer(replacements...).Replace(s.read("testdata", "rehearsed.yaml")))))(s.t)
+	files := map[string][]byte{}
+	for path, text := range generate.Generate(m).Files {
+		files[path] = []byte(text)
+	}
+	return rehearsals.Request{Merge: &api.MergeRequest{
+		Source: api.ProjectSource{ID: "git"}, Answers: api.MergeAnswers{Take: []string{"all"}}, Packages: []api.Package{client.NewPackage(m.Name, files)},
+	}}
+}
+
+func TestRehearsalOnThreeNodes(t *testing.T) {
+	t.Parallel()
+	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}})
+	partner := s.connectPartner()
+	s.Apply(countries)
+	s.deploy("rehearsed")
+	token := s.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	nodes := []*nodetest.Node{s.Node, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
+	kittest.AwaitMembers(t, nodes...)
+	for i := range 6 {
+		price, country := []string{"10.00", "10.25"}[i%2], []string{"PL", "PL", "DE"}[i%3]
+		s.sendTo(nodes[i%3], "/orders", fmt.Sprintf(`{"id": %d, "price": %s, "qty": %d, "country": %q, "at": "2027-03-01T23:30:00Z"}`, i, price, i+2, country))
+	}
+	harmless := s.ordersChange("version: 1", "version: 1\ndescription: Orders from the shop")
+	s.awaitSamples(harmless, "orders", 6)
+	revision := kittest.Must(s.API.Status(t.Context()))(t).Revision
+	s.equal("the writes of production", partner.take()["POST /orders"], 6)
+
+	s.sub("mistakes", func(s *site) { findMistakes(s, partner) })
+	s.sub("any node shows it", func(s *site) {
+		r := s.rehearse(harmless)
+		s.wantRehearsal(r, rehearsals.VerdictEqual, rehearsals.Counts{Equal: 6})
+		s.equal("on another node", kittest.JSON(s.t, showRehearsal(s.t, nodes[2].API, r.ID).Summary), kittest.JSON(s.t, r.Summary))
+		s.equal("the digest", r.Digest, kittest.Must(s.API.PlanMerge(s.t.Context(), *harmless.Merge))(s.t).Digest)
+	})
+	s.sub("without reads", func(s *site) {
+		partner.take()
+		in := harmless
+		in.WithoutReads = true
+		s.wantRehearsal(s.rehearse(in), rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 6}, rehearsals.ReasonReadsOff)
+		s.equal("the requests", partner.take(), map[string]int{})
+	})
+	s.sub("cancel on another node", func(s *site) {
+		defer partner.hold()()
+		id := s.startAndAwaitTotal(harmless, 6)
+		s.must(cancelRehearsal(s.t, nodes[1].API, id))
+		r := awaitRehearsal(s.t, s.API, id)
+		s.equal("the state", r.State, rehearsals.Canceled)
+		s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 6}, rehearsals.ReasonCanceled)
+	})
+	s.equal("the revision", kittest.Must(s.API.Status(t.Context()))(t).Revision, revision)
+	s.sub("a node stops", func(s *site) { stopNodeDuringRehearsal(s, partner, harmless, nodes[2]) })
+}
+
+// startAndAwaitTotal starts a rehearsal, and returns its ID once the nodes have listed their samples.
+func (s *site) startAndAwaitTotal(in rehearsals.Request, total int) string {
+	s.t.Helper()
+	id := kittest.Must(startRehearsal(s.t, s.API, in))(s.t).ID
+	testkit.Eventually(s.t, "the samples are listed", func() bool { return showRehearsal(s.t, s.API, id).Total == total })
+	return id
+}
+
+func findMistakes(s *site, partner *rehearsalPartner) {
+	saved := s.ordersChange()
+	saved.Merge, saved.Integration = nil, s.editedOrders("args: [price, 2]", "args: [price, 0]")
+	for name, c := range map[string]struct {
+		change    rehearsals.Request
+		different int
+		shown     []string
+	}{
+		"rounding":   {s.ordersChange("args: [price, 2]", "args: [price, 1]"), 3, []string{"price", "10.25", "10.3"}},
+		"time zone":  {s.ordersChange("zone: UTC", "zone: Europe/Warsaw"), 6, []string{"2027-03-01 23:30", "2027-03-02 00:30"}},
+		"filter":     {s.ordersChange("is: at_least", "is: greater"), 1, []string{`"kind":"removed"`}},
+		"dictionary": {definitionChange(strings.Replace(countries, "276", "267", 1)), 2, []string{"country", "276", "267"}},
+		"editor":     {saved, 3, []string{"price", "10.25"}},
+	} {
+		r := s.rehearse(c.change)
+		if r.Verdict != rehearsals.VerdictDifferent || r.Counts != (rehearsals.Counts{Equal: 6 - c.different, Different: c.different}) || len(r.Differences) != 1 {
+			s.t.Fatalf("%s: got %s; want one difference in %d samples", name, kittest.JSON(s.t, r), c.different)
+		}
+		s.equal(name+": the count", r.Differences[0].Count, c.different)
+		kittest.WantText(s.t, kittest.JSON(s.t, r.Differences), c.shown...)
+		want := map[string]int{}
+		for i := range 6 {
+			want[fmt.Sprint("GET /customers/", i)] = 1
+		}
+		s.equal(name+": the partner's requests", partner.take(), want)
+	}
+}
+
+// editedOrders returns the request with which the editor saves a change of the integration "orders".
+func (s *site) editedOrders(old, replacement string) *integrations.SaveRequest {
+	var opened integrations.Opened
+	s.get("/model", &opened)
+	m := kittest.Must(generate.Parse([]byte(strings.Replace(s.read("testdata", "rehearsed.yaml"), old, replacement, 1))))(s.t)
+	opened.Model.Targets = m.Targets
+	return &integrations.SaveRequest{Model: opened.Model, Base: opened.Base}
+}
+
+func stopNodeDuringRehearsal(s *site, partner *rehearsalPartner, change rehearsals.Request, victim *nodetest.Node) {
+	s.sendTo(victim, "/orders", `{"id": 9, "price": 1, "qty": 9, "country": "PL", "at": "2027-03-01T23:30:00Z"}`)
+	s.awaitSamples(change, "orders", 7)
+	release := partner.hold()
+	defer release()
+	id := s.startAndAwaitTotal(change, 7)
+	s.must(victim.Stop())
+	release()
+	during, after := awaitRehearsal(s.t, s.API, id), s.rehearse(change)
+	s.equal("the total", during.Total, 7)
+	for _, r := range []rehearsals.Rehearsal{during, after} {
+		if r.Verdict != rehearsals.VerdictPartial || !r.Incomplete {
+			s.t.Errorf("got %s; want a partial and incomplete result", kittest.JSON(s.t, r))
+		}
+		kittest.WantText(s.t, kittest.JSON(s.t, r.Omissions), `"reason":"node"`, "The node third")
+	}
+}
+
+const rehearsedCode = `import { service } from "@signalbox/sdk";
+export const quote = service({ name: "quote", handle(ctx, o: any) {
+  const customer: any = ctx.conn.http("api").get("/customers/" + o.id).json();
+  return { name: customer.name, note: o.note };
+} });
+export const echo = service({ name: "echo", handle: (ctx, o: any) => o });`
+
+func TestRehearsalOnOneNode(t *testing.T) {
+	t.Parallel()
+	s := newSiteWith(t, nodetest.Options{})
+	partner := s.connectPartner()
+	s.Deploy("shop", rehearsedCode)
+	s.Apply(`
+- {kind: channel, name: quote, spec: {method: POST, path: /quote, service: quote, messages: {samples: 10}}}
+- {kind: channel, name: echo, spec: {method: POST, path: /echo, service: echo, messages: {samples: 10}}}`)
+	noNote := packageChange("shop", strings.Replace(rehearsedCode, ", note: o.note", "", 1))
+	s.wantRehearsal(s.rehearse(noNote), rehearsals.VerdictNotRehearsed, rehearsals.Counts{}, rehearsals.ReasonNoSamples)
+	s.sendTo(s.Node, "/echo", `{"id": 1}`)
+	s.awaitSamples(noNote, "echo", 1)
+	s.sendTo(s.Node, "/quote", `{"id": 1, "note": "PRIVATE"}`)
+	s.awaitSamples(noNote, "quote", 1)
+
+	s.sub("roles and audit", func(s *site) { checkRehearsalAccess(s, noNote) })
+	s.sub("bad requests", rejectBadRehearsals)
+	s.sub("setting", func(s *site) {
+		r := s.rehearse(definitionChange("{kind: channel, name: echo, spec: {method: POST, path: /other, service: echo, messages: {samples: 10}}}"))
+		s.wantRehearsal(r, rehearsals.VerdictPartial, rehearsals.Counts{Equal: 1}, rehearsals.ReasonSetting)
+	})
+	s.sub("limit and new revision", func(s *site) {
+		release := partner.hold()
+		defer release()
+		var id string
+		for range 4 {
+			id = s.startAndAwaitTotal(noNote, 2)
+		}
+		_, err := startRehearsal(s.t, s.API, noNote)
+		kittest.WantProblem(s.t, err, http.StatusConflict, "already running")
+		s.Apply("{kind: variable, name: other, spec: {value: 1}}")
+		release()
+		r := awaitRehearsal(s.t, s.API, id)
+		s.equal("different and incomplete", []any{r.Different, r.Incomplete}, []any{0, true})
+		kittest.WantText(s.t, kittest.JSON(s.t, r.Omissions), `"reason":"outdated"`)
+	})
+	s.sub("loop", func(s *site) {
+		s.Apply("{kind: variable, name: other, spec: {value: 2}}")
+		code := strings.Replace(rehearsedCode, `name: "quote", handle(ctx, o: any) {`, `name: "quote", timeout: "1s", handle(ctx, o: any) { for (;;) {}`, 1)
+		s.wantRehearsal(s.rehearse(packageChange("shop", code)), rehearsals.VerdictDifferent, rehearsals.Counts{Equal: 1, Rejected: 1})
+		s.sendTo(s.Node, "/quote", `{"id": 2}`)
+	})
+}
+
+func checkRehearsalAccess(s *site, change rehearsals.Request) {
+	t, ctx := s.t, s.t.Context()
+	ala, ola := s.clientAs("ala", odb.Developer), s.clientAs("ola", odb.Developer)
+	_, err := startRehearsal(t, s.clientAs("operator", odb.Operator), change)
+	kittest.WantProblem(t, err, http.StatusForbidden, "developer")
+	r := awaitRehearsal(t, ala, kittest.Must(startRehearsal(t, ala, change))(t).ID)
+	kittest.WantText(t, kittest.JSON(t, r), "PRIVATE")
+	onlySummary := func(who string, c *client.Client) {
+		t.Helper()
+		s.equal("shown to "+who, kittest.JSON(t, showRehearsal(t, c, r.ID)), kittest.JSON(t, r.Summary))
+	}
+	onlySummary("another developer", ola)
+	onlySummary("an admin", s.API)
+	kittest.WantProblem(t, cancelRehearsal(t, ola, r.ID), http.StatusForbidden, "ala started")
+	s.must(cancelRehearsal(t, s.API, r.ID))
+	s.equal("the state after a late cancel", showRehearsal(t, ala, r.ID).State, rehearsals.Finished)
+
+	var audit string
+	testkit.Eventually(t, "the result is audited", func() bool {
+		audit = kittest.JSON(t, kittest.Must(s.API.Audit(ctx, client.AuditQuery{Actor: "ala"}))(t))
+		return strings.Contains(audit, "rehearseSamples")
+	})
+	kittest.WantText(t, audit, "startRehearsal", "rehearsal/"+r.ID, "sources echo, quote", "equal 1, different 1", "connections read api")
+	kittest.WantNoText(t, audit, "PRIVATE")
+
+	s.Apply("{kind: monitoring, name: monitoring, spec: {messages: {read_role: admin}}}")
+	onlySummary("its starter without the permission", ala)
+	_, err = startRehearsal(t, ala, change)
+	kittest.WantProblem(t, err, http.StatusForbidden, "message content requires")
+	s.must(s.API.DeleteAccount(ctx, "ala"))
+	onlySummary("a new account with the name", s.clientAs("ala", odb.Admin))
+}
+
+func rejectBadRehearsals(s *site) {
+	both := packageChange("shop", rehearsedCode)
+	both.Merge = &api.MergeRequest{}
+	conflicting := definitionChange("{kind: channel, name: echo, spec: {method: POST, path: /other, service: echo}}")
+	conflicting.Merge.Local = nil
+	for text, in := range map[string]rehearsals.Request{
+		"exactly one": {},
+		"one change":  both,
+		"index.ts":    packageChange("shop", "export const = ;"),
+		"conflicts":   conflicting,
+		"nowhere":     definitionChange("{kind: channel, name: new, spec: {path: /new, service: nowhere}}"),
+	} {
+		if _, err := startRehearsal(s.t, s.API, in); err == nil || !strings.Contains(err.Error(), text) {
+			s.t.Errorf("got %v; want an error with %q", err, text)
+		}
+	}
+	_, err := client.Call(s.t.Context(), s.API, rehearsals.ShowRehearsal, rehearsals.IDInput{ID: "unknown"})
+	kittest.WantProblem(s.t, err, http.StatusNotFound, "rehearse again")
+}
