@@ -6686,6 +6686,8 @@ export interface Summary extends Counts {
   total: number;
   /** how many of the equal samples were compared only up to their first write */
   up_to_first_write: number;
+  /** it was cut short by a limit, a missing node, a cancellation or a change of the configuration, so a difference may have been missed */
+  incomplete?: boolean;
 }
 
 /** Rehearsal is the progress and result of a rehearsal. */
