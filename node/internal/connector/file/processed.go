@@ -112,6 +112,6 @@ func Redelivery(ctx context.Context, spec *odb.ChannelSpec, f Info, content []by
 	if spec.File.Subfolders > 0 {
 		c.Name = flatName(f.Name)
 	}
-	c.id = messageID(f)
+	c.id = messageID(c.Info)
 	return p.read(ctx, c)
 }

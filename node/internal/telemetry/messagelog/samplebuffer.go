@@ -104,6 +104,9 @@ func (b *SampleBuffer) Add(s *Sample) {
 	if s.Time.IsZero() {
 		s.Time = b.now()
 	}
+	if cap(s.Body) > 2*len(s.Body) { // such as the buffer for a body of unknown size
+		s.Body = slices.Clone(s.Body)
+	}
 	context := s.contextSize()
 	b.mu.Lock()
 	defer b.mu.Unlock()

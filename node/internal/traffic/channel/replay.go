@@ -72,7 +72,7 @@ func (r *Replayer) decode(ctx context.Context, x *exchange) *problem.Doc {
 	defer x.releaseMemory()
 	parts, ok := segments(nil, x.r.URL)
 	if !ok || r.root.find(parts, x.r.Method) == nil {
-		return &problem.Doc{Status: http.StatusNotFound, Code: service.CodeNotFound, Detail: fmt.Sprintf("the request does not match %s %s", r.e.method, r.e.spec.Path)}
+		return &problem.Doc{Status: http.StatusNotFound, Code: codeNotFound, Detail: fmt.Sprintf("the request does not match %s %s", r.e.method, r.e.spec.Path)}
 	}
 	x.describe(parts)
 	if r.e.soap == nil {
