@@ -34,6 +34,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 		return err
 	}
 	n.samples = n.newSamples()
+	n.rehearsals = n.newRehearsals()
 	n.limits = limits.New()
 	n.balancer, err = n.newBalancer()
 	if err != nil {

@@ -272,7 +272,6 @@ func Open(ctx context.Context, opts Options) (*Node, error) {
 		n.openFigures,
 		n.openSchedule,
 		n.openMessages,
-		n.openRehearsals,
 		n.openEdges,
 		n.openGossip,
 		n.openGroup,

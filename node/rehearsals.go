@@ -7,9 +7,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// openRehearsals builds the manager of rehearsals. The parts that its callbacks use are built later.
-func (n *Node) openRehearsals(context.Context) error {
-	n.rehearsals = rehearsal.New(rehearsal.Config{
+// newRehearsals builds the manager of rehearsals. The parts that its callbacks use are built later.
+func (n *Node) newRehearsals() *rehearsal.Manager {
+	return rehearsal.New(rehearsal.Config{
 		Node:        n.cfg.Name,
 		ID:          n.identity.ID(),
 		Nodes:       n.peers,
@@ -25,5 +25,4 @@ func (n *Node) openRehearsals(context.Context) error {
 		Audit:       func(e odb.AuditEntry) { n.audit.Add(e) },
 		Now:         n.clock.Now,
 	})
-	return nil
 }

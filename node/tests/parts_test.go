@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
+	"signalbox.internal/node/internal/ops/rehearsal"
 	"signalbox.internal/node/internal/ops/rejoin"
 	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/ops/tunnel"
@@ -76,7 +77,7 @@ var (
 		(*keysync.Gossip)(nil), (*keysync.Replacement)(nil), (*keysync.Secrets)(nil), (*kv.Store)(nil),
 		(*lastgood.Cache)(nil), (*link.Link)(nil), (*odbtime.Follower)(nil), (*logstore.Store)(nil), (*member.Roster)(nil), (*mesh.Mesh)(nil),
 		(*messagelog.Log)(nil), (*otlp.Exporter)(nil), (*outgoing.Manager)(nil), (*quickjs.Engine)(nil), (*raftgroup.Group)(nil), (*rejoin.Manager)(nil),
-		(*reconcile.Reconciler)(nil),
+		(*reconcile.Reconciler)(nil), (*rehearsal.Manager)(nil),
 		resources.HeapTuner{},
 		(*rolling.Restarts)(nil), (*rolling.Upgrades)(nil), (*security.Manager)(nil), (*state.State)(nil),
 		(*stats.Recorder)(nil), (*topics.Manager)(nil), (*workflow.Runner)(nil),
