@@ -6692,7 +6692,7 @@ export interface Summary extends Counts {
 
 /** Rehearsal is the progress and result of a rehearsal. */
 export interface Rehearsal extends Summary {
-  sources?: RehearsalsSource[];
+  sources?: AffectedSource[];
   /** the most frequent first */
   differences?: Difference[];
   /** groups of differences that exceed the limit of the list */
@@ -6701,8 +6701,8 @@ export interface Rehearsal extends Summary {
   omissions?: Omission[];
 }
 
-/** Source is a channel or job that the change affects. */
-export interface RehearsalsSource extends Counts {
+/** AffectedSource is a channel or job that the change affects. */
+export interface AffectedSource extends Counts {
   /** channel or job */
   kind: string;
   name: string;

@@ -30,7 +30,7 @@ var routeSections = []section{
 	{"Alerts", "alerts alert-mutes alert-events alert-rules notifiers"},
 	{"Sessions and accounts", "session identity-providers me claim claim-code accounts access-tokens"},
 	{"Definitions", "kinds definitions plan apply export project channels consents mailboxes integrations integration-editor"},
-	{"Configuration history", "history diff state rollback merge drift revert verify"},
+	{"Configuration history", "history diff state rollback merge drift revert verify rehearsals"},
 	{"Services", "services deploy invocations"},
 	{"Jobs", "jobs runs schedule"},
 	{"Workflows", "workflows workflow-run workflow-runs"},

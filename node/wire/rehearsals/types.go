@@ -59,14 +59,14 @@ type Summary struct {
 // Rehearsal is the progress and result of a rehearsal.
 type Rehearsal struct {
 	Summary
-	Sources     []Source     `json:"sources,omitempty"`
-	Differences []Difference `json:"differences,omitempty" jsonschema:"the most frequent first"`
-	Omitted     int          `json:"omitted,omitempty" jsonschema:"groups of differences that exceed the limit of the list"`
-	Omissions   []Omission   `json:"omissions,omitempty" jsonschema:"what was not rehearsed, and why"`
+	Sources     []AffectedSource `json:"sources,omitempty"`
+	Differences []Difference     `json:"differences,omitempty" jsonschema:"the most frequent first"`
+	Omitted     int              `json:"omitted,omitempty" jsonschema:"groups of differences that exceed the limit of the list"`
+	Omissions   []Omission       `json:"omissions,omitempty" jsonschema:"what was not rehearsed, and why"`
 }
 
-// Source is a channel or job that the change affects.
-type Source struct {
+// AffectedSource is a channel or job that the change affects.
+type AffectedSource struct {
 	Kind    string `json:"kind" jsonschema:"channel or job"`
 	Name    string `json:"name"`
 	Service string `json:"service"`

@@ -107,7 +107,7 @@ func Redelivery(ctx context.Context, spec *odb.ChannelSpec, f Info, content []by
 	}
 	c := &claim{Info: f, local: &localCopy{SectionReader: io.NewSectionReader(bytes.NewReader(content), 0, int64(len(content)))}}
 	if !p.picksUp(f.Name) {
-		c.fault = service.Errorf(http.StatusNotFound, codeFile, "the channel does not pick up this file; check file.pattern and file.subfolders")
+		c.fault = service.Errorf(http.StatusBadRequest, codeFile, "the channel does not pick up this file; check file.pattern and file.subfolders")
 	}
 	if spec.File.Subfolders > 0 {
 		c.Name = flatName(f.Name)

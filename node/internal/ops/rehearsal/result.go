@@ -26,7 +26,7 @@ func combine(h *header, parts []part) rehearsals.Rehearsal {
 	}
 	for i, s := range h.Scope.Sources {
 		all := combineSource(parts, i)
-		out.Sources = append(out.Sources, rehearsals.Source{Kind: s.Kind, Name: s.Name, Service: s.Service, Counts: all.Counts})
+		out.Sources = append(out.Sources, rehearsals.AffectedSource{Kind: s.Kind, Name: s.Name, Service: s.Service, Counts: all.Counts})
 		addCounts(&out.Counts, all.Counts)
 		out.Total += all.Total
 		out.UpToFirstWrite += all.UpToFirstWrite

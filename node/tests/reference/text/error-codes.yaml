@@ -235,7 +235,7 @@
       meaning: The [address guard](../operations/security.md#address-guard) blocked the destination. If it is legitimate, add its network to the connection's `allow` field.
     - code: file_failed
       status: [500, 400, 403, 410]
-      meaning: A file operation failed. `details.reason` is `not_found`, `exists`, `not_allowed` or `failed`. A file channel records status 403 if the node has no permission to read an incoming file, 400 if a changed HL7 file has unresolved skipped messages, and 410 if the file disappeared before it was read completely.
+      meaning: A file operation failed. `details.reason` is `not_found`, `exists`, `not_allowed` or `failed`. A file channel records status 403 if the node has no permission to read an incoming file, 400 if a changed HL7 file has unresolved skipped messages or a rehearsed channel would not pick up the file, and 410 if the file disappeared before it was read completely.
     - code: outgoing_down
       status: [503]
       meaning: The operation was not attempted, for example because the connection is disabled, its circuit breaker is open or the node is stopping. It is safe to retry.
