@@ -287,6 +287,23 @@ func TestSamplesAreReencrypted(t *testing.T) {
 	r.want("a")
 }
 
+func TestSamplesOfARemovedKeyAreDropped(t *testing.T) {
+	t.Parallel()
+	r := newSampleRig(t, 5)
+	r.add("a")
+	r.flushSamples(true)
+	r.add("b")
+	old := r.ring.Primary()
+	if _, err := r.ring.Rotate(); err != nil {
+		t.Fatal(err)
+	}
+	if err := r.ring.Forget(old); err != nil {
+		t.Fatal(err)
+	}
+	r.flushSamples(true)
+	r.want("b")
+}
+
 func TestTornWriteDamagesOneSample(t *testing.T) {
 	t.Parallel()
 	r := newSampleRig(t, 5)
@@ -298,7 +315,7 @@ func TestTornWriteDamagesOneSample(t *testing.T) {
 	}
 	r.add("c")
 	r.restart()
-	r.want("a", "unreadable", "c")
+	r.want("a", "c")
 }
 
 func TestSamplesAreBounded(t *testing.T) {

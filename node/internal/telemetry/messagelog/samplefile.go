@@ -15,7 +15,6 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/wire/rehearsals"
 	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/hostfs"
 )
@@ -56,7 +55,7 @@ func (l *Log) encodeSample(f *sampleFile, s *Sample) ([]byte, error) {
 	return fmt.Appendf(nil, "\n%d %s", s.Time.UnixNano(), ciphertext), err
 }
 
-// decodeSample returns nil for a line without a time, and a stub for one that cannot be decrypted.
+// decodeSample returns nil for a line that is torn, or whose key was removed.
 func (l *Log) decodeSample(f *sampleFile, line []byte) *Sample {
 	prefix, ciphertext, complete := bytes.Cut(line, []byte{' '})
 	nanoseconds, err := strconv.ParseInt(string(prefix), 10, 64)
@@ -68,7 +67,7 @@ func (l *Log) decodeSample(f *sampleFile, line []byte) *Sample {
 	d := json.NewDecoder(bytes.NewReader(context))
 	d.UseNumber()
 	if d.Decode(s) != nil {
-		return s.stub(rehearsals.ReasonUnreadable)
+		return nil
 	}
 	s.Body = body
 	return s

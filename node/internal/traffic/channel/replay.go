@@ -68,8 +68,13 @@ func (r *Replayer) Replay(ctx context.Context, s *messagelog.Sample, services Se
 }
 
 // decode routes the request of x, and sets the input of its call.
-func (r *Replayer) decode(ctx context.Context, x *exchange) *problem.Doc {
+func (r *Replayer) decode(ctx context.Context, x *exchange) (rejection *problem.Doc) {
 	defer x.releaseMemory()
+	defer func() { // unlike a request, a replay has no server that recovers
+		if p := recover(); p != nil {
+			rejection = &problem.Doc{Status: http.StatusInternalServerError, Code: service.CodeInternal, Detail: "the parser failed"}
+		}
+	}()
 	parts, ok := segments(nil, x.r.URL)
 	if !ok || r.root.find(parts, x.r.Method) == nil {
 		return &problem.Doc{Status: http.StatusNotFound, Code: codeNotFound, Detail: fmt.Sprintf("the request does not match %s %s", r.e.method, r.e.spec.Path)}
