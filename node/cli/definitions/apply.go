@@ -77,7 +77,7 @@ func (a *app) applyMerge(ctx context.Context, c *client.Client, f *applyFlags, i
 		if rehearsed, err = a.passRehearsal(ctx, c, &f.fileFlags, in, request); err != nil {
 			return err
 		}
-		request.Digest, request.Revision = rehearsed.Rehearsal.Digest, rehearsed.Rehearsal.Revision
+		request.Digest, request.Revision = rehearsed.Digest, rehearsed.Revision
 	}
 	merged, err := c.Merge(ctx, request)
 	if f.rehearse && command.ExitCode(err) == command.ExitConflict {

@@ -21,9 +21,9 @@ and the proposed version, without writes, and reports the differences. This
 requires the developer role and the permission to read message content.`
 
 const applyRehearsedLong = `
-The change is then applied only if at least one sample was rehearsed, all of
-those were equal, and the rehearsal was not cut short. Otherwise nothing is
-changed and the exit code is 1.`
+The change is then applied only if the rehearsal is complete, has at least one
+sample, and found every sample equal. Otherwise nothing is changed and the exit
+code is 1. A plan without changes is not rehearsed.`
 
 const (
 	maxPollInterval  = 500 * time.Millisecond
@@ -38,9 +38,9 @@ type rehearsalOutput struct {
 	Omissions   []rehearsals.Omission   `json:"omissions"`
 }
 
-// planAndRehearse plans a merge. If requested, it rehearses a plan without conflicts and errors.
+// planAndRehearse plans a merge. If requested, it rehearses a plan that has changes, and neither conflicts nor errors.
 func (a *app) planAndRehearse(ctx context.Context, c *client.Client, f *fileFlags, request api.MergeRequest) (out mergeOutput, err error) {
-	if out.Merge, err = c.PlanMerge(ctx, request); err != nil || !f.rehearse || out.Conflicts+len(out.Errors) > 0 {
+	if out.Merge, err = c.PlanMerge(ctx, request); err != nil || !f.rehearse || out.Conflicts+len(out.Errors) > 0 || len(out.Changes) == 0 {
 		return out, err
 	}
 	request.Digest, request.Revision = out.Digest, out.Revision
@@ -101,8 +101,11 @@ func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *fileFlags,
 	if err != nil {
 		return plan, a.mergeFailed(in, "apply", err)
 	}
-	if plan.Rehearsal == nil { // it has conflicts or errors, which showMerge returns
-		return plan, a.showMerge(in, plan)
+	switch {
+	case plan.Conflicts+len(plan.Errors) > 0:
+		return plan, a.showMerge(in, plan) // it returns them
+	case plan.Rehearsal == nil: // there are no changes, as when a pipeline is repeated
+		return plan, nil
 	}
 	cause, advice := obstacle(plan.Rehearsal.Summary)
 	if cause == "" {
@@ -116,14 +119,17 @@ func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *fileFlags,
 
 // obstacle returns why a rehearsal does not allow applying its plan, and what to try. cause is empty if it does.
 func obstacle(r rehearsals.Summary) (cause, advice string) {
+	const resolveOmissions = "resolve the reasons listed as not rehearsed, or apply without --rehearse"
 	switch {
 	case r.Verdict == rehearsals.VerdictDifferent:
 		return fmt.Sprintf("the rehearsal found differences in %s", screen.Plural(r.Different+r.Rejected, "sample")),
 			"correct the project; if the differences are intended, apply without --rehearse"
 	case r.State != rehearsals.Finished || r.Incomplete:
 		return "the rehearsal was cut short", "resolve the reasons listed as not rehearsed, and repeat the command"
-	case r.Verdict != rehearsals.VerdictEqual && r.Verdict != rehearsals.VerdictPartial:
-		return "no sample was rehearsed", "resolve the reasons listed as not rehearsed, or apply without --rehearse"
+	case r.Equal == 0 || r.Verdict != rehearsals.VerdictEqual && r.Verdict != rehearsals.VerdictPartial:
+		return "no sample was rehearsed", resolveOmissions
+	case r.Equal != r.Total:
+		return fmt.Sprintf("the rehearsal compared only %d of %d samples", r.Equal, r.Total), resolveOmissions
 	}
 	return "", ""
 }
