@@ -49,21 +49,22 @@ export function StoppedByRehearsal({ rollout, clusters }: { rollout: Rollout; cl
         <Button variant="default" loading={abort.isPending} onClick={() => abort.mutate()}>{t('rehearsal.gate.abort')}</Button>
         {resumable && <Button variant="default" disabled={abort.isPending} onClick={() => acceptRehearsals(rollout, queries)}>{t('rehearsal.gate.accept')}</Button>}
       </div>
-      {different.map(({ cluster: id, rehearsal }) => {
+      {stopped.map(({ cluster: id, rehearsal }) => {
         const cluster = clusters.find((one) => one.id === id)
-        return cluster && rehearsal && <Differences key={id} cluster={cluster} summary={rehearsal} />
+        return cluster && rehearsal && <StoredResult key={id} cluster={cluster} summary={rehearsal} />
       })}
     </>
   )
 }
 
 /** The examples are read from the cluster, which retains them only for a while and shows them only to the user who rehearsed. */
-function Differences({ cluster, summary: { id } }: { cluster: Cluster; summary: Summary }): ReactNode {
+function StoredResult({ cluster, summary }: { cluster: Cluster; summary: Summary }): ReactNode {
+  const { id } = summary
   const { data, isPending } = useQuery({ ...once, queryKey: ['rehearsal', cluster.id, id], queryFn: ({ signal }) => api.showRehearsal(cluster.id, { id }, { signal }) })
   return (
-    <div className="box rehearsal" role="group" aria-label={cluster.name} data-tone="critical">
+    <div className="box rehearsal" role="group" aria-label={cluster.name} data-tone={verdictOf(summary).tone}>
       <strong>{cluster.name}</strong>
-      {isPending ? <Loading /> : data?.differences?.length ? <Report cluster={cluster} of={data} /> : <p>{t('rehearsal.gate.gone')}</p>}
+      {isPending ? <Loading /> : data?.sources ? <Report cluster={cluster} of={data} /> : <p>{t('rehearsal.gate.gone')}</p>}
     </div>
   )
 }

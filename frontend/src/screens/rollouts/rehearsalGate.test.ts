@@ -49,6 +49,7 @@ it.each<[string, Rehearsal | [number, string], Rehearsal | undefined, string]>([
   ['a further difference stops', differing('price', 'date'), differing('price'), stops],
   ['a further difference that is not listed stops', { ...differing('price'), omitted: 1 }, differing('price'), stops],
   ['a canceled rehearsal stops', { ...equal, state: 'canceled' }, undefined, stops],
+  ['a rehearsal that was cut short stops', { ...equal, verdict: 'partial', incomplete: true }, undefined, stops],
   ['an error stops', [500, 'internal'], undefined, stops],
   ['an unreachable cluster stays pending', [502, 'unreachable'], undefined, 'pending pending, 0 merged'],
 ])('%s', async (_, response, confirmed, want) => {

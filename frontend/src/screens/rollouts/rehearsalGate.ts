@@ -48,7 +48,7 @@ export function rehearsalGate(cluster: string, { withoutReads, confirmed }: Deci
       throw postponed ? error : new Stopped()
     }
     const differs = hasDifferences(result)
-    const passes = result.state === 'finished' && (!differs || isConfirmed(result, accepted))
+    const passes = result.state === 'finished' && !result.incomplete && (!differs || isConfirmed(result, accepted))
     await progress.set(cluster, { state: passes ? 'pending' : 'stopped', rehearsal: summaryOnly(result), rehearsal_accepted: (passes && differs) || undefined })
     if (passes) return
     stoppedAt = result

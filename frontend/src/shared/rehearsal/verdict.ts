@@ -4,10 +4,10 @@ import { optionalText, t } from '../../text'
 import type { Tone } from '../ui/Status'
 
 /** Copies only the fields without content, which may be stored. */
-export function summaryOnly({ id, state, verdict, started_by, started, revision, digest, without_reads, total, equal, different, rejected, not_rehearsed, up_to_first_write }: Rehearsal): Summary {
+export function summaryOnly({ id, state, verdict, started_by, started, revision, digest, without_reads, incomplete, total, equal, different, rejected, not_rehearsed, up_to_first_write }: Rehearsal): Summary {
   return {
     id, state, started_by, started, revision, total, equal, different, rejected, not_rehearsed, up_to_first_write,
-    ...(verdict && { verdict }), ...(digest && { digest }), ...(without_reads && { without_reads }),
+    ...(verdict && { verdict }), ...(digest && { digest }), ...(without_reads && { without_reads }), ...(incomplete && { incomplete }),
   }
 }
 

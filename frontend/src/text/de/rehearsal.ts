@@ -25,7 +25,7 @@ export const rehearsal = {
   'rehearsal.gate.accepted': 'Unterschiede akzeptiert',
   'rehearsal.gate.different': 'Der Vergleichslauf hat auf {names} Unterschiede gefunden. Daher wurde dort und in späteren Wellen nichts geändert.',
   'rehearsal.gate.failed': 'Der Vergleichslauf wurde auf {names} nicht beendet. Daher wurde dort und in späteren Wellen nichts geändert.',
-  'rehearsal.gate.gone': 'Die Beispiele sind nicht verfügbar. Wählen Sie „Prüfen und fortsetzen…“, um den Vergleichslauf zu wiederholen.',
+  'rehearsal.gate.gone': 'Die Details sind nicht verfügbar. Wählen Sie „Prüfen und fortsetzen…“, um den Vergleichslauf zu wiederholen.',
   'rehearsal.gate.is': 'Vor der Änderung jedes Clusters läuft ein Vergleichslauf.',
   'rehearsal.gate.option': 'Stoppen, wenn ein Vergleichslauf Unterschiede findet',
   'rehearsal.gate.option.help': 'Jeder Cluster erprobt die Änderung unmittelbar vor dem Anwenden mit seinen letzten Nachrichten.',

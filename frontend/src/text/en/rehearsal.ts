@@ -24,7 +24,7 @@ export const rehearsal = {
   'rehearsal.gate.accepted': 'Differences accepted',
   'rehearsal.gate.different': 'The rehearsal found differences on {names}, so nothing was changed there or in later waves.',
   'rehearsal.gate.failed': 'The rehearsal did not finish on {names}, so nothing was changed there or in later waves.',
-  'rehearsal.gate.gone': 'The examples are not available. Select “Review and continue…” to rehearse again.',
+  'rehearsal.gate.gone': 'The details are not available. Select “Review and continue…” to rehearse again.',
   'rehearsal.gate.is': 'A rehearsal runs before each cluster is changed.',
   'rehearsal.gate.option': 'Stop if a rehearsal finds differences',
   'rehearsal.gate.option.help': 'Each cluster runs its recent messages through the change just before it is applied.',
