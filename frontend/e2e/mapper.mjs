@@ -104,7 +104,7 @@ async function repair({ page, step, look, at, api, post, part, fill, group, coun
     await (await until(() => held[0])).continue()
     await page.unroute('**/integration-editor/save')
     await dialog.getByText('Field stock changed').waitFor()
-    await dialog.getByText('Details', { exact: true }).click()
+    await dialog.locator('.fold').getByText('Details', { exact: true }).click()
     await dialog.locator('[data-sign="+"]').getByText('In stock').first().waitFor()
     await look('builder-review')
     await save()

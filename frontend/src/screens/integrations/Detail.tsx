@@ -51,7 +51,7 @@ function Body({ cluster, of }: Props) {
       <Notices cluster={cluster} of={of} changed={activity.data?.changed} />
       <Facts cluster={cluster} of={of} />
       <TryIt cluster={cluster} of={of} />
-      {channels.map((name) => <ChannelSamples key={name} cluster={cluster} channel={name} enable={of.model_error ? undefined : enableSamplesOf(of.name, draftId(cluster, of.name))} />)}
+      {channels.map((name) => <ChannelSamples key={name} cluster={cluster} channel={name} named={channels.length > 1} enable={of.model_error ? undefined : enableSamplesOf(of.name, draftId(cluster, of.name))} />)}
       {!of.outdated && (
         <>
           <div className="figures">

@@ -64,14 +64,14 @@ export function Deploy({ cluster, name, base, now, files, check, types, resend, 
         <form onSubmit={(event) => { event.preventDefault(); if (ready) act.mutate() }}>
           <Preview check={check} />
           {check.checked?.ok && <TypeErrors types={types} />}
-          <CodeChanges cluster={cluster} now={now} files={files} />
           {now && check.fresh && check.checked?.ok && check.checked.changes.length > 0 && <Rehearsal cluster={cluster} name={name} files={files} />}
+          <CodeChanges cluster={cluster} now={now} files={files} />
           {gone.length > 0 && <div className="box bad">{t('deploy.deletes', { services: gone.map((one) => one.service).join(', ') })}</div>}
           <TextInput label={t('deploy.reason')} data-autofocus maxLength={500} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
           {act.isError && <div style={{ marginTop: 'var(--sb-3)' }}><Failed error={act.error} /></div>}
           {act.isError && problemOf(act.error).status === 409 && <Checkbox mt="sm" label={t('deploy.force')} checked={force} onChange={(event) => setForce(event.currentTarget.checked)} />}
           <TypedName of={typed} mt="md" />
-          <div className="row" style={{ marginTop: 'var(--sb-4)' }}>
+          <div className="row dialog-buttons">
             <CopyCommand cluster={cluster} words={['deploy', name, '--wait', reason && '--reason', reason, force && '--force']} />
             <span className="grow" />
             <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>

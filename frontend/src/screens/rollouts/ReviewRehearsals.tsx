@@ -42,17 +42,27 @@ interface Props extends Pick<ReviewProps, 'clusters'> {
   onChange: Report
 }
 
+/** Further clusters show only their verdict, so that the plans stay in view. */
+const maxExpanded = 2
+/** A longer list scrolls. */
+const maxListed = 5
+
+/** Starts when all first plans have arrived, so that it does not delay them. */
 export function ReviewRehearsals({ chosen, ...props }: Props & { chosen: Planned[] }): ReactNode {
+  const [started, setStarted] = useState(false)
+  if (!started && props.plans.snapshot().every((one) => !one.busy || one.excluded)) setStarted(true)
   const changed = chosen.filter(changesCluster)
-  return changed.length > 0 && (
+  return started && changed.length > 0 && (
     <Panel title={t('rehearsal.title')}>
       <p className="quiet small">{t('rehearsal.help')}</p>
-      {changed.map((one) => <ClusterRehearsal key={one.id} entry={one} {...props} />)}
+      <div className={changed.length > maxListed ? 'rehearsal-list' : undefined}>
+        {changed.map((one, i) => <ClusterRehearsal key={one.id} entry={one} collapsible={i >= maxExpanded} {...props} />)}
+      </div>
     </Panel>
   )
 }
 
-function ClusterRehearsal({ entry, clusters, plans, stops, onChange }: Props & { entry: Planned }): ReactNode {
+function ClusterRehearsal({ entry, collapsible, clusters, plans, stops, onChange }: Props & { entry: Planned; collapsible: boolean }): ReactNode {
   const { id } = entry
   const cluster = clusters.find((one) => one.id === id) ?? entry.cluster // the entry's has the revision at which the review was opened
   const merge = !entry.busy && isApplicable(entry) ? entry.plan.request : undefined
@@ -63,7 +73,7 @@ function ClusterRehearsal({ entry, clusters, plans, stops, onChange }: Props & {
   const confirmed = checked === differing ? checked : undefined
   useEffect(() => onChange(id, { withoutReads, confirmed, running: phase === 'running', open: differing !== confirmed }), [onChange, id, withoutReads, confirmed, differing, phase])
   return (
-    <RehearsalBox cluster={cluster} of={rehearsing} title={entry.name} waiting={t(entry.busy ? 'review.planning' : 'rehearsal.review.blocked')} onRestart={() => plans.answer([id], (now) => now)}>
+    <RehearsalBox cluster={cluster} of={rehearsing} title={entry.name} collapsible={collapsible} waiting={t(entry.busy ? 'review.planning' : 'rehearsal.review.blocked')} onRestart={() => plans.answer([id], (now) => now)}>
       {differing && stops && (
         <Checkbox label={t('rehearsal.review.confirm')} description={t('rehearsal.review.confirm.help')} checked={confirmed !== undefined} onChange={(event) => setChecked(event.currentTarget.checked ? differing : undefined)} />
       )}

@@ -24,7 +24,7 @@ async function show(response: Partial<Rehearsal> | number, cluster = north) {
   vi.stubGlobal('fetch', (url: string, { method, body = 'null' }: { method: string; body?: string }) => {
     const path = url.replace(/^.*\/v1/, '')
     if (method !== 'GET') writes.push({ path, body: JSON.parse(body) })
-    if (path === '/definitions/channel/orders') return Promise.resolve(Response.json({ version: 3, spec: { path: '/orders', messages: { redact: ['iban'] } } }))
+    if (path.startsWith('/definitions/channel/')) return Promise.resolve(Response.json({ version: 3, spec: { path: '/orders', messages: { redact: ['iban'] } } }))
     if (!path.startsWith('/rehearsals')) return Promise.resolve(Response.json({ items: [] }))
     return Promise.resolve(typeof response === 'number' ? Response.json({ code: 'rejected', detail: 'the node is busy' }, { status: response }) : Response.json({ ...base, ...response }))
   })
@@ -66,6 +66,7 @@ it.each<[string, Partial<Rehearsal> | number, string, string]>([
   ['partial', { verdict: 'partial', total: 2, equal: 2, omissions: [{ reason: 'later', text: 'a later reason', count: 0 }] }, 'a later reason', 'warning'],
   ['without samples', { verdict: 'not_rehearsed', omissions: [{ source: 'orders', reason: 'no_samples', text: '', count: 0 }] }, 'There are no samples yet', 'warning'],
   ['an unknown verdict', { verdict: 'later', total: 1, equal: 1 }, 'Not rehearsed', 'warning'],
+  ['cut short', { verdict: 'equal', incomplete: true, total: 1, equal: 1 }, 'Incomplete', 'warning'],
   ['canceled by an admin', { state: 'canceled', verdict: 'equal', total: 2, equal: 1 }, 'Canceled', 'warning'],
   ['an older cluster', 404, 'release cannot rehearse', 'warning'],
   ['no content permission', 403, 'requires the role', 'warning'],
@@ -95,6 +96,14 @@ it('enables samples without changing other settings, and rehearses again', async
   await click('Retain samples of orders')
   await settled(() => expect(writes.map((one) => one.path)).toEqual(['/rehearsals', '/definitions/channel/orders', '/rehearsals']))
   expect(writes[1]?.body).toMatchObject({ spec: { path: '/orders', messages: { redact: ['iban'], samples: 200 } } })
+})
+
+it('enables the samples of many channels with one click', async () => {
+  const names = Array.from({ length: 20 }, (_, i) => `orders${i}`)
+  const { says, click, writes, settled } = await show({ verdict: 'not_rehearsed', omissions: names.map((source) => ({ source, reason: 'samples_off', text: '', count: 0 })) })
+  await says('Each node of North stores')
+  await click('Retain samples of all 20 channels')
+  await settled(() => expect(writes.map((one) => one.path)).toEqual(['/rehearsals', ...names.map((name) => `/definitions/channel/${name}`), '/rehearsals']))
 })
 
 it.each(['Cancel', 'leaving', 'another proposal'])('%s cancels a running rehearsal', async (how) => {

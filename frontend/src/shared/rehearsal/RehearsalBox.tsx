@@ -1,6 +1,6 @@
 // The rehearsal of a change on one cluster: its progress, its result and its controls.
 import { Button, Checkbox, Progress } from '@mantine/core'
-import type { ReactNode } from 'react'
+import { type ReactNode, type RefObject, useLayoutEffect, useRef, useState } from 'react'
 import type { Cluster } from '../../api/types'
 import { roleName, t } from '../../text'
 import { Failed } from '../ui/states'
@@ -8,7 +8,7 @@ import { StatusBadge, type Tone } from '../ui/Status'
 import { Report } from './Report'
 import { type EnableSamples, useRehearsalRole } from './samples'
 import type { Rehearsing } from './useRehearsal'
-import { countsText, verdictOf } from './verdict'
+import { countDone, countsText, hasDifferences, verdictOf } from './verdict'
 import './rehearsal.css'
 
 interface Props {
@@ -21,6 +21,8 @@ interface Props {
   onRestart?: () => void
   /** Replaces the plain change of the channel. */
   enableSamples?: EnableSamples
+  /** Shows only the verdict, until there are differences or the user asks for details. */
+  collapsible?: boolean
   children?: ReactNode
 }
 
@@ -31,36 +33,54 @@ function headOf({ phase, result }: Rehearsing): { tone: Tone; label: string } {
   return { tone: 'warning', label: t(phase === 'outdated' ? 'rehearsal.outdated' : phase === 'canceled' ? 'rehearsal.canceled' : 'rehearsal.verdict.not_rehearsed') }
 }
 
-export function RehearsalBox({ cluster, of, title = t('rehearsal.title'), waiting, onRestart = of.restart, enableSamples, children }: Props): ReactNode {
+/** Retains the height of the last result during the next rehearsal, so that the controls below it do not move. */
+function useRetainedHeight(pending: boolean): [RefObject<HTMLDivElement | null>, number | undefined] {
+  const box = useRef<HTMLDivElement>(null)
+  const [height, setHeight] = useState<number>()
+  useLayoutEffect(() => {
+    if (!pending) setHeight(box.current?.offsetHeight)
+  }, [pending])
+  return [box, pending ? height : undefined]
+}
+
+export function RehearsalBox(props: Props): ReactNode {
+  const { of, title = t('rehearsal.title'), onRestart = of.restart, collapsible, children } = props
   const { phase, result } = of
   const { tone, label } = headOf(of)
-  const possible = phase !== 'older' && phase !== 'forbidden' && phase !== 'waiting'
-  const done = result ? result.equal + result.different + result.rejected + result.not_rehearsed : 0
+  const [toggled, setToggled] = useState<boolean>()
+  const open = !collapsible || (toggled ?? (phase === 'finished' && result !== undefined && hasDifferences(result)))
+  const [box, minHeight] = useRetainedHeight(phase === 'waiting' || phase === 'running')
+  const possible = open && phase !== 'older' && phase !== 'forbidden' && phase !== 'waiting'
   return (
-    <div className="box rehearsal" role="group" aria-label={title} data-rehearsal={phase === 'finished' ? result?.verdict : phase} data-tone={tone}>
+    <div ref={box} className="box rehearsal" style={{ minHeight }} role="group" aria-label={title} data-rehearsal={phase === 'finished' ? result?.verdict : phase} data-tone={tone}>
       <div className="row wrap">
         <strong>{title}</strong>
         <span className="grow" role="status"><StatusBadge tone={tone} label={label} /></span>
         {possible && (phase === 'running'
           ? <Button variant="default" onClick={of.cancel}>{t('rehearsal.cancel')}</Button>
           : <Button variant="default" onClick={onRestart}>{t('rehearsal.again')}</Button>)}
+        {collapsible && <Button variant="default" aria-expanded={open} onClick={() => setToggled(!open)}>{t('parts.details')}</Button>}
       </div>
-      {phase === 'waiting' && <p className="quiet">{waiting ?? t('rehearsal.preparing')}</p>}
-      {phase === 'running' && (
-        <>
-          <p>{result ? countsText(result) : t('rehearsal.preparing')}</p>
-          <Progress aria-label={t('rehearsal.running')} transitionDuration={0} value={result?.total ? 100 * done / result.total : 0} />
-        </>
-      )}
-      {phase === 'outdated' && <p>{t('rehearsal.outdated.help')}</p>}
-      {phase === 'canceled' && <p>{t('rehearsal.canceled.help')}</p>}
-      {phase === 'older' && <p>{t('rehearsal.skipped.older')} {t('rehearsal.optional')}</p>}
-      {phase === 'forbidden' && <Forbidden cluster={cluster} />}
-      {phase === 'failed' && <><Failed error={of.error} /><p>{t('rehearsal.optional')}</p></>}
-      {phase === 'finished' && result && <Report cluster={cluster} of={result} remedies={{ enableSamples, onEnabled: onRestart, allowReads: () => of.setWithoutReads(false) }} />}
-      {children}
+      {open && <><Body {...props} onRestart={onRestart} />{children}</>}
       {possible && <Checkbox label={t('rehearsal.withoutReads')} description={t('rehearsal.withoutReads.help')} checked={of.withoutReads} onChange={(event) => of.setWithoutReads(event.currentTarget.checked)} />}
     </div>
+  )
+}
+
+function Body({ cluster, of, waiting, onRestart, enableSamples }: Props & { onRestart: () => void }): ReactNode {
+  const { phase, result } = of
+  if (phase === 'waiting') return <p className="quiet">{waiting ?? t('rehearsal.preparing')}</p>
+  if (phase === 'outdated') return <p>{t('rehearsal.outdated.help')}</p>
+  if (phase === 'canceled') return <p>{t('rehearsal.canceled.help')}</p>
+  if (phase === 'older') return <p>{t('rehearsal.skipped.older')} {t('rehearsal.optional')}</p>
+  if (phase === 'forbidden') return <Forbidden cluster={cluster} />
+  if (phase === 'failed') return <><Failed error={of.error} /><p>{t('rehearsal.optional')}</p></>
+  if (phase === 'finished' && result) return <Report cluster={cluster} of={result} remedies={{ enableSamples, onEnabled: onRestart, allowReads: () => of.setWithoutReads(false) }} />
+  return (
+    <>
+      <p>{result ? countsText(result) : t('rehearsal.preparing')}</p>
+      <Progress aria-label={t('rehearsal.running')} transitionDuration={0} value={result?.total ? 100 * countDone(result) / result.total : 0} />
+    </>
   )
 }
 

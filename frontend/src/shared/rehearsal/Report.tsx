@@ -4,7 +4,9 @@ import { type ReactNode, useState } from 'react'
 import { shown, writeJSON } from '../../api/json'
 import type { Cluster, Difference, Omission, Rehearsal } from '../../api/types'
 import { optionalText, t } from '../../text'
+import { listed } from '../changes/RollBack'
 import { Original } from '../ui/Cause'
+import { labelOfID } from '../ui/kinds'
 import type { EnableSamples } from './samples'
 import { SamplesOffer } from './SamplesOffer'
 import { countsText } from './verdict'
@@ -34,14 +36,14 @@ const firstShown = 8
 export function Report({ cluster, of, remedies }: Props): ReactNode {
   const { differences = [], omissions = [], omitted = 0 } = of
   const [all, setAll] = useState(false)
-  const listed = all ? differences : differences.slice(0, firstShown)
+  const visible = all ? differences : differences.slice(0, firstShown)
   if (of.total === 0 && omissions.length === 1 && omissions[0]?.reason === 'unaffected') return <p>{t('rehearsal.reason.unaffected')}</p>
   return (
     <>
       <p className="rehearsal-counts">{countsText(of)}</p>
       {of.up_to_first_write > 0 && <p>{t('rehearsal.upToFirstWrite', { n: of.up_to_first_write })}</p>}
-      {groupsOf(listed, (one) => JSON.stringify([one.source, one.target ?? ''])).map((group) => <Differences key={`${group[0].source}\n${group[0].target}`} of={group} />)}
-      {listed.length < differences.length && <p><button type="button" className="link" onClick={() => setAll(true)}>{t('rehearsal.showAll', { n: differences.length })}</button></p>}
+      {groupsOf(visible, (one) => JSON.stringify([one.source, one.target ?? ''])).map((group) => <Differences key={`${group[0].source}\n${group[0].target}`} of={group} />)}
+      {visible.length < differences.length && <p><button type="button" className="link" onClick={() => setAll(true)}>{t('rehearsal.showAll', { n: differences.length })}</button></p>}
       {omitted > 0 && <p>{t('rehearsal.omitted', { n: omitted })}</p>}
       {groupsOf(omissions, (one) => (optionalText(`rehearsal.reason.${one.reason}`) ? one.reason : one.text)).map((group) => (
         <Omissions key={group[0].reason + group[0].text} cluster={cluster} of={group} remedies={remedies} />
@@ -82,8 +84,8 @@ function Value({ side, value, isReason, accepted }: { side: 'old' | 'new'; value
   return <td data-side={side}>{writeJSON(value)}</td>
 }
 
-function subjectOf({ source, detail, count }: Omission): string {
-  const names = [source, detail].filter(Boolean).join(' → ')
+function subjectOf({ source, reason, detail, count }: Omission): string {
+  const names = reason === 'setting' && detail ? labelOfID(detail) : [source, detail].filter(Boolean).join(' → ')
   const messages = count > 0 ? t('rehearsal.messages', { n: count }) : ''
   return names && messages ? `${names} (${messages})` : names || messages
 }
@@ -92,7 +94,7 @@ function subjectOf({ source, detail, count }: Omission): string {
 function Omissions({ cluster, of, remedies }: Omit<Props, 'of'> & { of: [Omission, ...Omission[]] }): ReactNode {
   const [{ reason, text }] = of
   const translated = optionalText(`rehearsal.reason.${reason}`)
-  const subjects = [...new Set(of.map(subjectOf))].filter(Boolean).join(', ')
+  const subjects = listed([...new Set(of.map(subjectOf))].filter(Boolean))
   const channels = [...new Set(of.flatMap((one) => one.source ?? []))]
   const offers = reason === 'samples_off' && remedies !== undefined && channels.length > 0
   return (

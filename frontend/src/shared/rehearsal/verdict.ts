@@ -15,19 +15,22 @@ export const hasDifferences = ({ different, rejected, verdict }: Summary): boole
 
 /** Only a complete rehearsal without differences has the tone of a pass. */
 export function verdictOf(summary: Summary): { tone: Tone; label: string } {
-  const { state, verdict = '' } = summary
+  const { state, incomplete, verdict = '' } = summary
   if (state === 'running') return { tone: 'running', label: t('rehearsal.running') }
   if (hasDifferences(summary)) return { tone: 'critical', label: t('rehearsal.verdict.different') }
   if (state !== 'finished') return { tone: 'warning', label: t('rehearsal.canceled') }
+  if (incomplete) return { tone: 'warning', label: t('rehearsal.incomplete') }
   return { tone: verdict === 'equal' ? 'ok' : 'warning', label: optionalText(`rehearsal.verdict.${verdict}`) ?? t('rehearsal.verdict.not_rehearsed') }
 }
 
 const countNames = ['equal', 'different', 'rejected', 'not_rehearsed'] as const
 
+export const countDone = (summary: Summary): number => countNames.reduce((sum, name) => sum + summary[name], 0)
+
 /** For example "200 messages: 188 equal, 9 different, 3 now rejected". */
 export function countsText(summary: Summary): string {
   const { total, state } = summary
-  const done = countNames.reduce((sum, name) => sum + summary[name], 0)
+  const done = countDone(summary)
   if (state === 'running') return total > 0 ? t('rehearsal.progress', { done, n: total }) : t('rehearsal.preparing')
   if (done === 0) return t('rehearsal.none')
   const counts = countNames.filter((name) => summary[name] > 0).map((name) => t(`rehearsal.count.${name}`, { n: summary[name] }))
