@@ -115,7 +115,8 @@ func (a *analysis) addSources(deps *dependencies) {
 		newName := cmp.Or(a.renamed[d.Key()], d.Name)
 		_, was := enabledService(a.before, d.Kind, d.Name)
 		service, is := enabledService(a.after, d.Kind, newName)
-		if was && is && !a.deleted[d.Key()] && (affected[d.Key()] || affected[d.Kind+"/"+newName]) {
+		remains := was && is && !a.deleted[d.Key()]
+		if remains && (affected[d.Key()] || affected[d.Kind+"/"+newName]) {
 			a.Sources = append(a.Sources, source{Kind: d.Kind, Name: d.Name, NewName: newName, Service: service})
 		}
 	}

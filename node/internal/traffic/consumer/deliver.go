@@ -54,9 +54,7 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 	if verdict == connector.Done && s.senderMayRepeat(h) && s.m.cfg.DeadLetters != nil {
 		s.m.cfg.DeadLetters.NoteSuccess(callCtx, s.channel.ID, h.Delivery, s.m.cfg.Now())
 	}
-	if verdict == connector.Done {
-		p.retainSample(callCtx)
-	}
+	p.retainSample(callCtx, verdict)
 	if verdict != connector.Dead {
 		return s.settleOrRescue(w, h, verdict, p.response)
 	}

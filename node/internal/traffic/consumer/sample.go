@@ -19,11 +19,11 @@ type Samples interface {
 	SampleBuffer(channelID string) *messagelog.SampleBuffer
 }
 
-// retainSample retains a message that has succeeded and is not settled yet. An asynchronous HTTP channel has
+// retainSample retains a message if it has succeeded, and must precede settling it. An asynchronous HTTP channel has
 // retained the request, because its backlog has only the decoded input.
-func (p *processor) retainSample(ctx context.Context) {
+func (p *processor) retainSample(ctx context.Context, verdict connector.Verdict) {
 	spec, d := p.channel.S, p.delivery.Delivery
-	if spec.Messages.Samples == 0 || p.m.cfg.Samples == nil || spec.Transport == odb.TransportHTTP {
+	if verdict != connector.Done || spec.Messages.Samples == 0 || p.m.cfg.Samples == nil || spec.Transport == odb.TransportHTTP {
 		return
 	}
 	buffer := p.m.cfg.Samples.SampleBuffer(p.channel.ID)
