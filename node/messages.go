@@ -92,6 +92,7 @@ func (n *Node) trials() *trial.Runner {
 			n.state.Operations(),
 			n.security.Operations(),
 		},
+		PeekCache: n.state.PeekCache,
 	})
 }
 

@@ -37,6 +37,7 @@ type Source struct {
 	Name   string
 	Files  map[string][]byte
 	stored bool // it comes from the ODB: what was taken once is taken as it is
+	quiet  bool // see [engine.Source.Quiet]
 }
 
 // nameEntry is the entry of an archive that holds the package's name, so that

@@ -37,13 +37,9 @@ func (m *Manager) Then(ctx context.Context, name, hash string) (*service.Registr
 // instance of src. Nothing is stored. Close the registry after the last call. A package that does
 // not compile is an [*engine.BuildError].
 func (m *Manager) Undeployed(ctx context.Context, src Source) (*service.Registry, error) {
-	_, err := src.Check()
-	hash := ""
-	if err == nil {
-		_, hash, err = src.Archive()
-	}
+	hash, err := checkedHash(&src)
 	if err != nil {
-		return nil, engine.NewBuildError(src.Name, settingsMessage(src, err))
+		return nil, err
 	}
 	p, err := m.modules.load(ctx, src, hash)
 	if err != nil {
@@ -51,6 +47,17 @@ func (m *Manager) Undeployed(ctx context.Context, src Source) (*service.Registry
 	}
 	defer p.Release() // the registry holds it
 	return m.with(p)
+}
+
+// checkedHash applies [Source.Check], and returns the hash of the source. Its error is an [*engine.BuildError].
+func checkedHash(src *Source) (hash string, err error) {
+	if _, err = src.Check(); err == nil {
+		_, hash, err = src.Archive()
+	}
+	if err != nil {
+		return "", engine.NewBuildError(src.Name, settingsMessage(*src, err))
+	}
+	return hash, nil
 }
 
 // with returns a registry of the deployed services in which p replaces its package.

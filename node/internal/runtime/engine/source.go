@@ -38,6 +38,7 @@ type Source struct {
 	Files    map[string][]byte // by relative path with forward slashes
 	Settings json.RawMessage   // a JSON object for ctx.settings; nil for none
 	Stored   bool              // it was accepted before, so files that are not UTF-8 are tolerated
+	Quiet    bool              // its warnings and the output of its top-level code are not logged
 }
 
 // Names returns the sorted names of the files for which keep is true.

@@ -17,6 +17,7 @@ import (
 // keeper holds the items of a cache.
 type keeper interface {
 	get(ctx context.Context, key string) (found, error)
+	peek(ctx context.Context, key string) (found, error) // like get, but the item does not count as used
 	set(ctx context.Context, key string, value []byte, ttl time.Duration) error
 	remove(ctx context.Context, key string) error
 	clear(ctx context.Context) error

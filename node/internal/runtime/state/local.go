@@ -34,20 +34,26 @@ func newLocal(spec odb.CacheSpec, evicted *atomic.Int64) *local {
 	return &local{spec: spec, evicted: evicted, now: time.Now, byKey: map[string]*list.Element{}, used: list.New()}
 }
 
-func (l *local) get(_ context.Context, key string) (found, error) {
+func (l *local) get(_ context.Context, key string) (found, error) { return l.find(key, true), nil }
+
+func (l *local) peek(_ context.Context, key string) (found, error) { return l.find(key, false), nil }
+
+func (l *local) find(key string, markUsed bool) found {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	e := l.byKey[key]
 	if e == nil {
-		return found{}, nil
+		return found{}
 	}
 	i, _ := e.Value.(*item)
 	if !i.until.IsZero() && !l.now().Before(i.until) {
 		l.take(e)
-		return found{}, nil
+		return found{}
 	}
-	l.used.MoveToFront(e)
-	return found{Found: true, Value: i.value}, nil
+	if markUsed {
+		l.used.MoveToFront(e)
+	}
+	return found{Found: true, Value: i.value}
 }
 
 func (l *local) set(_ context.Context, key string, value []byte, ttl time.Duration) error {

@@ -60,7 +60,11 @@ func (s *shared) turn(ctx context.Context) (int64, error) {
 	return numberIn(textOf(replies[0])), nil
 }
 
-func (s *shared) get(ctx context.Context, key string) (found, error) {
+func (s *shared) get(ctx context.Context, key string) (found, error) { return s.find(ctx, key, true) }
+
+func (s *shared) peek(ctx context.Context, key string) (found, error) { return s.find(ctx, key, false) }
+
+func (s *shared) find(ctx context.Context, key string, markUsed bool) (found, error) {
 	turn, err := s.turn(ctx)
 	if err != nil {
 		return found{}, err
@@ -80,7 +84,7 @@ func (s *shared) get(ctx context.Context, key string) (found, error) {
 	if due := numberIn(until); value == "" || due > 0 && due <= s.now().UnixMilli() {
 		return found{}, nil
 	}
-	if !young {
+	if !young && markUsed {
 		if err := s.put(ctx, turn, key, text, true); err != nil {
 			return found{}, err
 		}

@@ -67,14 +67,19 @@ func (r *recorder) guard(groups []map[string]service.Operation) map[string]servi
 }
 
 func (r *recorder) record(operation string, args json.RawMessage, outcome string) {
-	var on struct{ Connection, Topic, Cache, Dictionary, Workflow string }
-	_ = json.Unmarshal(args, &on) // without a name, the operation is listed alone
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.blocked = r.blocked || outcome == api.TrialBlocked
 	if len(r.operations) < maxEntries {
-		r.operations = append(r.operations, api.TrialOperation{Operation: operation, Target: textlimit.Bytes(cmp.Or(on.Connection, on.Topic, on.Cache, on.Dictionary, on.Workflow), maxText), Outcome: outcome})
+		r.operations = append(r.operations, api.TrialOperation{Operation: operation, Target: textlimit.Bytes(subjectOf(args), maxText), Outcome: outcome})
 	}
+}
+
+// subjectOf returns the name of the connection or other definition that an operation uses, or "".
+func subjectOf(args json.RawMessage) string {
+	var on struct{ Connection, Topic, Cache, Dictionary, Workflow string }
+	_ = json.Unmarshal(args, &on) // without a name, the operation is listed alone
+	return cmp.Or(on.Connection, on.Topic, on.Cache, on.Dictionary, on.Workflow)
 }
 
 // Take implements [trace.Sink].

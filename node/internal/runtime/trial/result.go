@@ -33,5 +33,5 @@ type Result struct {
 type Difference struct {
 	Target, Field, Kind string
 	Line                int
-	Before, After       json.RawMessage // nil if absent; a long value is replaced by its beginning, as text
+	Before, After       json.RawMessage // nil if absent; complete, so that the caller can mask secrets before it truncates
 }

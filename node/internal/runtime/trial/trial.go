@@ -43,6 +43,8 @@ type Config struct {
 	External []map[string]service.Operation // operations that only a live trial may run
 	Timeout  time.Duration                  // of services that set none
 	Spool    *service.Spool
+	// PeekCache replaces cache.get in a rehearsal, and must not count as a use of the item.
+	PeekCache service.Operation
 }
 
 // Runner runs trials. It is safe for concurrent use.

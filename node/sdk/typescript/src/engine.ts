@@ -5,6 +5,7 @@
  */
 import * as sdk from "../index";
 import { CallContext, classes, connections } from "./call";
+import { makeRepeatable } from "./clock";
 import { installConsole } from "./console";
 import { describeFault } from "./fault";
 import { type Answer, conversions, faultMark, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open, watchHost } from "./host";
@@ -16,7 +17,7 @@ import { type Ask, askOf, beginTransaction, pendingTransactions, resetTransactio
 import { readsStored, resultText, withResponses } from "./stored";
 import { signalSchemas, workflows } from "./workflow/declare";
 
-export { beginTransaction, conversions, host, nodeHost, sdk, watchHost };
+export { beginTransaction, conversions, host, makeRepeatable, nodeHost, sdk, watchHost };
 
 const services = new Map<string, Service>();
 const files = new Map<string, string>();

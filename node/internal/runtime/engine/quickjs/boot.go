@@ -11,6 +11,8 @@ import (
 type program struct {
 	sdk  []byte // bytecode
 	code []byte // bytecode of the package
+
+	isolated bool // the node supplies the time and random numbers
 }
 
 // prepare sets a new machine's limits and loads the SDK. It runs as a job.
@@ -57,6 +59,11 @@ func (m *machine) seal() error {
 func (m *machine) boot(p program) error {
 	if err := m.prepare(p.sdk); err != nil {
 		return err
+	}
+	if p.isolated {
+		if _, err := m.vm.Eval("__signalbox.makeRepeatable()", quickjs.EvalGlobal); err != nil {
+			return err
+		}
 	}
 	if _, err := m.vm.EvalBytecode(p.code); err != nil {
 		return err

@@ -184,7 +184,9 @@ type Stats struct {
 func (e *Engine) Stats() Stats {
 	s := Stats{VMs: e.live.Load(), Stuck: e.stuck.Load()}
 	for _, m := range e.list() {
-		s.Packages++
+		if !m.program.isolated {
+			s.Packages++
+		}
 		s.Idle += m.pool.size()
 	}
 	return s

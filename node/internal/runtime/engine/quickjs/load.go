@@ -21,7 +21,7 @@ func (e *Engine) Load(ctx context.Context, src Source) (service.Module, error) {
 		return nil, err
 	}
 	for _, w := range m.warnings {
-		e.log.Warn("warning in package code", slog.String("package", src.Name), slog.String("place", w.String()))
+		e.logOf(src).Warn("warning in package code", slog.String("package", src.Name), slog.String("place", w.String()))
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -30,6 +30,13 @@ func (e *Engine) Load(ctx context.Context, src Source) (service.Module, error) {
 	}
 	e.modules[m] = struct{}{}
 	return m, nil
+}
+
+func (e *Engine) logOf(src Source) *slog.Logger {
+	if src.Quiet {
+		return slog.New(slog.DiscardHandler)
+	}
+	return e.log
 }
 
 // build does the work of Load.
@@ -54,7 +61,7 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 		warnings: built.warnings, uses: usesOf(built.own, settings),
 	}
 	m.warnings = append(m.warnings, missingOf(built.own, m.mapper)...)
-	code, declared, err := e.describe(ctx, m, built.code+shapeRetainer(built.own))
+	code, declared, err := e.describe(ctx, e.logOf(src), m, built.code+shapeRetainer(built.own))
 	if err != nil {
 		return nil, err
 	}
@@ -66,10 +73,13 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 	return m, nil
 }
 
+// hostFunc runs a host operation for a script.
+type hostFunc = func(op string, args []byte) ([]byte, error)
+
 // loading answers host operations while a package's top level runs: those of the
 // library, which need no call, and the log.
-func (e *Engine) loading(ctx context.Context, pkg string) func(op string, args []byte) ([]byte, error) {
-	return func(op string, args []byte) ([]byte, error) { return e.library.Loading(ctx, e.log, pkg, op, args) }
+func (e *Engine) loading(ctx context.Context, log *slog.Logger, pkg string) hostFunc {
+	return func(op string, args []byte) ([]byte, error) { return e.library.Loading(ctx, log, pkg, op, args) }
 }
 
 // declaration is what a script says of one service.
@@ -96,7 +106,7 @@ type declarations struct {
 // describe compiles a package, runs its top level in a machine of its own and
 // asks for its services. The machine is closed again: a thousand packages that
 // nobody calls must not keep a thousand machines.
-func (e *Engine) describe(ctx context.Context, m *module, text string) ([]byte, declarations, error) {
+func (e *Engine) describe(ctx context.Context, log *slog.Logger, m *module, text string) ([]byte, declarations, error) {
 	var (
 		code []byte
 		said string
@@ -109,7 +119,7 @@ func (e *Engine) describe(ctx context.Context, m *module, text string) ([]byte, 
 	}
 	loadCtx, cancel := context.WithTimeout(ctx, e.cfg.LoadTimeout)
 	defer cancel()
-	vm.settle = e.loading(loadCtx, m.name)
+	vm.settle = e.loading(loadCtx, log, m.name)
 	err = vm.do(loadCtx, func() (err error) {
 		if err := vm.prepare(serviceSDK.code); err != nil {
 			return err

@@ -126,11 +126,12 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 // treeKey is the context key under which a script's nested calls find its [tree].
 type treeKey struct{}
 
-// admit waits until a root call may run. A nested call runs immediately. Call leave exactly once.
+// admit waits until a root call may run. A nested call runs immediately. An isolated one is admitted
+// like it, so that it occupies none of the slots for root calls. Call leave exactly once.
 func (s *deployed) admit(ctx context.Context, t *task) (leave func(), err error) {
 	e, size := s.module.engine, s.module.needs(len(t.call.Input))
 	leave = func() { e.admission.leave(t.ticket) }
-	if t.call.Nested() {
+	if t.call.Nested() || s.module.program.isolated {
 		caller, ok := ctx.Value(treeKey{}).(*tree)
 		if !ok {
 			caller = &tree{lane: &s.lane}
@@ -160,7 +161,7 @@ func noRoom(ctx context.Context, name string) error {
 
 // take returns an idle machine or a new one, which the first call boots.
 func (m *module) take() (*machine, error) {
-	if n := m.stuck.Load(); n >= int64(cmp.Or(m.engine.cfg.MaxVMs, maxComputing)) {
+	if n := m.stuck.Load(); n >= int64(cmp.Or(m.engine.cfg.MaxVMs, maxComputing)) || n > 0 && m.program.isolated {
 		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "the package %s has %d scripts that cannot be stopped", m.name, n)
 	}
 	if idle := m.pool.take(); idle != nil {

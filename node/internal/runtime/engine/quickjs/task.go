@@ -43,7 +43,7 @@ var errGone = errors.New("the call has ended")
 // run calls the service and returns what the script answers. It runs as a job.
 func (t *task) run(m *machine) (string, error) {
 	if m.fresh {
-		m.settle = t.module.engine.loading(t.ctx, t.module.name)
+		m.settle = t.loadingHost()
 		if err := m.boot(t.module.program); err != nil {
 			return "", fmt.Errorf("boot package %s: %w", t.module.name, err)
 		}
@@ -57,7 +57,7 @@ func (t *task) run(m *machine) (string, error) {
 		return "", nil
 	}
 	defer input.Free()
-	t.machine, m.settle = m, t.host
+	t.machine, m.settle = m, t.runningHost()
 	answer, err := m.perform(t.name, t.call.CID, t.call.Channel, input)
 	t.digits, m.digits = m.digits, digits{}
 	t.result, m.result = m.result, nil

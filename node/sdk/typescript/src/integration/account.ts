@@ -14,7 +14,7 @@ import type { Counts, Data, Integration, Meta } from "./types";
 const maxHeld = 10_000;
 const maxCited = 1000;
 
-export const describe = ({ file, line, reason }: Rejection): string => `${file === undefined ? "record" : `${file}, line`} ${line}: ${reason}`;
+export const describe = ({ file, line, reason }: Pick<Rejection, "file" | "line" | "reason">): string => `${file === undefined ? "record" : `${file}, line`} ${line}: ${reason}`;
 
 function appendKey(values: string[], found: unknown): void {
   if (Array.isArray(found)) {

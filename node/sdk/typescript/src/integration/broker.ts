@@ -1,5 +1,6 @@
 import type { Ctx } from "@signalbox/sdk";
 import { Invalid } from "./errors";
+import { withIntent } from "./intent";
 import { checkNoBlob, describeValues, rejecting, unsendable } from "./refusal";
 import type { Data, Writer } from "./types";
 
@@ -24,7 +25,7 @@ function publish(ctx: Ctx, { broker, connection = "", exchange }: BrokerOptions,
 }
 
 /** Publishes each result, `{ topic, key, json }`. Except in MQTT, the idempotency key identifies the message. */
-export const toBroker = (options: BrokerOptions): Writer => ({
+export const toBroker = (options: BrokerOptions): Writer => withIntent({
   kind: "request",
   check(result) {
     if (!topicNames[options.broker].test(result.topic)) throw new Invalid(`${describeValues(result, ["topic"])} is not a valid name for this broker`);
@@ -33,4 +34,4 @@ export const toBroker = (options: BrokerOptions): Writer => ({
   start: ({ ctx }) => (result: Data, key: string) => {
     rejecting(unsendable, () => publish(ctx, options, result, key));
   },
-});
+}, { kind: "publish", settings: { broker: options.broker, connection: options.connection, exchange: options.exchange } });

@@ -44,7 +44,7 @@ const full = "the integration remembers the maximum number of keys; set or short
 /** Skips each record that equals the last delivered one with its key. */
 export const changed = (comparison: ChangedOptions): ChangedStep => ({ comparison, start: () => (record) => record });
 
-const isChanged = (step: object): step is ChangedStep => "comparison" in step;
+export const isChanged = (step: object): step is ChangedStep => "comparison" in step;
 
 /** Reports whether an integration has the step. */
 export const remembers = ({ steps = [] }: Integration): boolean => steps.some(isChanged);

@@ -2,8 +2,9 @@ import { base64, type Blob, blobs, type FileConnection, hash, hex } from "@signa
 import { shown } from "./confidential";
 import { Invalid } from "./errors";
 import { withSuffix } from "./filenames";
+import { withIntent } from "./intent";
 import { ledger } from "./node";
-import { consume, type Output, outputWriter, runFileName } from "./output";
+import { consume, formatSettings, type Output, outputWriter, runFileName } from "./output";
 import { intentScope } from "./progress";
 import { detailsOf } from "./refusal";
 import type { RunInfo, Writer } from "./types";
@@ -128,7 +129,12 @@ export function toFile(options: FileOptions): Writer {
     const destination = new Destination(run, options);
     return (file, key) => { destination.write(file, key); };
   });
-  const { name } = options;
+  const { connection, name, ifExists = "fail" } = options;
+  withIntent(writer, {
+    kind: "file",
+    settings: { connection, if_exists: ifExists, ...formatSettings(options) },
+    ofRun: name && ((run) => ({ name: runFileName(name, run) })),
+  });
   if (writer.kind === "run") return { ...writer, arrived: (run, key) => new Destination(run, options).arrived(runFileName(name!, run), key) };
   return options.ifExists === "rename" ? writer : { ...writer, checkPreview: distinctNames(options) };
 }

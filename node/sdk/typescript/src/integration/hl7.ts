@@ -5,6 +5,7 @@ import { Incomplete, Invalid } from "./errors";
 import { bytesOf, withControlID } from "./hl7output";
 import { encodable } from "./hl7patch";
 import { showHl7 } from "./hl7preview";
+import { withIntent } from "./intent";
 import { recordNextHl7, startHl7 } from "./node";
 import { detailsOf, unsendable } from "./refusal";
 import type { Data, Writer } from "./types";
@@ -47,7 +48,7 @@ function send(ctx: Ctx, { connection, onNoAck }: Hl7TargetOptions, result: Hl7Me
 }
 
 /** Sends each result, a parsed message, and waits for its acknowledgement. An empty MSH-10 is derived from the idempotency key. */
-export const toHl7 = (options: Hl7TargetOptions): Writer => ({
+export const toHl7 = (options: Hl7TargetOptions): Writer => withIntent({
   kind: "request",
   check(message: Data) {
     if (!message[encodable]) bytesOf(message);
@@ -57,4 +58,4 @@ export const toHl7 = (options: Hl7TargetOptions): Writer => ({
     startHl7();
     return (message: Hl7Message, key: string) => { send(ctx, options, message, key); };
   },
-});
+}, { kind: "hl7", settings: { connection: options.connection, on_no_ack: options.onNoAck ?? "retry" } });

@@ -1,6 +1,7 @@
 import { type Ctx, form, type HttpOptions, type HttpResponse, ServiceError } from "@signalbox/sdk";
 import { errorIn, reportedFailure } from "./errordocument";
 import { Invalid } from "./errors";
+import { withIntent } from "./intent";
 import { describeValues, detailsOf, rejecting, unsendable } from "./refusal";
 import { documentOf, fieldsOf, isXML } from "./responsefields";
 import { apiFailure, refusalText, statusFailure, withoutNulls } from "./responses";
@@ -100,10 +101,10 @@ function allowingLarge({ returnsResponse, successWhen }: RequestTargetOptions, s
 
 /** Sends each result, `{ params, query, headers, json | blob }`, as a request with an Idempotency-Key. */
 export function toHttp(options: HttpTargetOptions): Writer {
-  const { path = "", errorResponse, successWhen, returnsResponse = false } = options;
+  const { connection, method, path = "", mediaType = "", errorResponse = "accept", successWhen, returnsResponse = false } = options;
   const placeholders = [...path.matchAll(/\{([^{}]+)\}/g)].map((match) => match[1]!);
   const isRead = returnsResponse || errorResponse === "reject" || successWhen !== undefined;
-  return {
+  const writer: Writer = {
     kind: "request",
     check: (result) => { checkRequest(placeholders, result); },
     start: (run) => allowingLarge(options, (result, key) => {
@@ -112,6 +113,7 @@ export function toHttp(options: HttpTargetOptions): Writer {
       return undefined;
     }),
   };
+  return withIntent(writer, { kind: "http", settings: { connection, method, path, media_type: mediaType, error_response: errorResponse }, successWhen });
 }
 
 /** Reports whether a request violates the WSDL, or the server blames it for anything but its credentials or rate. */
@@ -125,7 +127,7 @@ function blamesRequest(error: ServiceError): boolean {
 /** Calls a SOAP operation with each result as its body. */
 export function toSoap(options: RequestTargetOptions & { operation: string }): Writer {
   const { connection, operation, successWhen } = options;
-  return {
+  const writer: Writer = {
     kind: "request",
     start: ({ ctx, meta }) => allowingLarge(options, (body, key) => repeating(() => {
       const response = rejecting(blamesRequest, () => ctx.conn.soap(connection).call({ operation, body, httpHeaders: { "Idempotency-Key": key } }));
@@ -134,4 +136,5 @@ export function toSoap(options: RequestTargetOptions & { operation: string }): W
       throw reportedFailure({ connection, retryAfter: response.httpHeaders?.["retry-after"] }, response.body);
     })),
   };
+  return withIntent(writer, { kind: "soap", settings: { connection, operation }, successWhen });
 }

@@ -81,6 +81,8 @@ export interface Begun {
   outdated?: "count" | "hold";
   /** Nothing is written. `records` replaces the source, and `meta` the metadata. */
   preview?: { records?: Data[]; meta?: object };
+  /** Nothing is written, and all results are reported to the node. */
+  rehearsal?: boolean;
 }
 
 /** The arguments of integration.commit. Rejections are durable before marks are. */

@@ -2,10 +2,11 @@ import { type Blob, type Ctx, ServiceError } from "@signalbox/sdk";
 import { conceal, shown } from "./confidential";
 import { Incomplete, Invalid, Unrecoverable } from "./errors";
 import { namePart } from "./filenames";
+import { type Intent, withIntent } from "./intent";
 import { type Content, firstRows } from "./largegroup";
 import { bodiesOf, type Grid, type MailTable, maxRows, TableRows } from "./mailtable";
 import { hasUnknownMail, wasMailed } from "./node";
-import { type Output, outputWriter } from "./output";
+import { formatSettings, type Output, outputWriter, runFileName } from "./output";
 import { detailsOf, failing, unsendable } from "./refusal";
 import type { Data, Meta, RunInfo, RunWriter, Writer } from "./types";
 
@@ -146,8 +147,7 @@ const tablePerRun = (connection: string, table: MailTable, envelopeOf: NonNullab
   },
 });
 
-/** Sends one mail per attachment or table, or per result if there is neither. A retry has the same Message-ID. */
-export function toMail({ connection, attachment, table, envelope }: MailOptions): Writer {
+function mailWriter({ connection, attachment, table, envelope }: MailOptions): Writer {
   if (table !== undefined) return envelope === undefined ? tablePerRecord(connection, table) : tablePerRun(connection, table, envelope);
   if (attachment === undefined) {
     return { kind: "request", check: checkEnvelope, start: ({ ctx }) => (result: Envelope, key: string) => { sendOfRecord(ctx, connection, result, key); } };
@@ -168,3 +168,15 @@ export function toMail({ connection, attachment, table, envelope }: MailOptions)
     },
   };
 }
+
+function intentOfMail({ connection, attachment, table, envelope }: MailOptions): Intent {
+  const ofRun = (run: RunInfo): object => {
+    const values = envelope?.(run.meta, run.ctx);
+    if (values) checkEnvelope(values);
+    return { ...values, name: attachment?.name && runFileName(attachment.name, run) };
+  };
+  return { kind: "mail", settings: { connection, attachment: attachment && formatSettings(attachment), table }, ofRun };
+}
+
+/** Sends one mail per attachment or table, or per result if there is neither. A retry has the same Message-ID. */
+export const toMail = (options: MailOptions): Writer => withIntent(mailWriter(options), intentOfMail(options));

@@ -36,6 +36,9 @@ export const memory = {
 /** Returns why a table would change the values for the assumed types of its columns, or "". */
 export const checkTable = (args: object): string => (host("integration.checkTable", args) as string | null) ?? "";
 
+/** Passes a part of a rehearsal's results to the node. */
+export const reportRehearsed = (part: object): void => { host("integration.rehearsed", part); };
+
 export const mirrorOperation = (call: MirrorCall): unknown => host("integration.mirror", call);
 
 /** Reports whether an earlier attempt has sent a mail to all its recipients. It fails while that is unknown. */

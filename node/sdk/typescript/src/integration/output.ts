@@ -185,6 +185,22 @@ const perRecord = (output: Output, start: (run: RunInfo) => Deliver): Writer => 
   },
 });
 
+/** Returns the settings that decide the bytes of a file. Those that its format ignores are omitted. */
+export function formatSettings(output: Output): object {
+  const { format, columns, charset = "utf-8", sheet, root, pgp: protection } = output;
+  const { delimiter = ",", header = true, lineEnd = output.for === "spreadsheet" ? "crlf" : "lf" } = output;
+  return {
+    format,
+    per: output.name === undefined ? "record" : "run",
+    columns: columns?.map(({ name, type }) => (format === "xlsx" && type ? `${name} (${type})` : name)),
+    charset: charset.toLowerCase(),
+    sheet,
+    root,
+    pgp: protection,
+    ...(format === "csv" && { delimiter, header, line_end: lineEnd, for: output.for }),
+  };
+}
+
 /** Returns a writer that builds files and passes them to the function that `start` returns. */
 export const outputWriter = (output: Output, start: (run: RunInfo) => Deliver): Writer =>
   output.name === undefined ? perRecord(output, start) : perRun(output, output.name, start);

@@ -211,7 +211,7 @@ export class Pipeline {
   /** Sets the results of the valid items. It is one function, because each call per record is measurable in QuickJS. */
   private map(items: Item[]): void {
     const { targets } = this;
-    const { ctx, preview } = this.run;
+    const { ctx, preview, rehearsal } = this.run;
     const count = targets.length;
     const evaluated = this.evaluateTargets(items);
     let { meta, file } = this;
@@ -230,7 +230,7 @@ export class Pipeline {
           const results: Data[] = evaluated[i]?.[next] ?? target.map(item.record, meta, ctx);
           if (results.length === 0) continue;
           if (target.writer.check) for (let j = 0; j < results.length; j++) target.writer.check(results[j]);
-          if (preview) target.writer.checkPreview?.(results, this.run);
+          if (preview || rehearsal) target.writer.checkPreview?.(results, this.run);
           if (count === 1) {
             all = [results];
             break;

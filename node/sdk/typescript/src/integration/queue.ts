@@ -1,6 +1,7 @@
 // The queue of a target: the run stores its results in a topic, and a service of the same package delivers them.
 import { type Ctx, ServiceError } from "@signalbox/sdk";
 import { Incomplete, Invalid } from "./errors";
+import { extendedIntent, withIntent } from "./intent";
 import { checkNoBlob, rejecting, unsendable } from "./refusal";
 import { run } from "./run";
 import type { Counts, Data, Integration, RequestWriter, Target, Writer } from "./types";
@@ -26,7 +27,7 @@ export interface Queue extends QueueOptions {
 /** Stores each result in a queue. It is checked and previewed as without one. */
 export function toQueue({ name, kind, writer }: QueueOptions): Writer {
   const { checkPreview, show } = writer;
-  return {
+  return withIntent({
     kind: "request",
     check(result) {
       writer.check?.(result);
@@ -37,7 +38,7 @@ export function toQueue({ name, kind, writer }: QueueOptions): Writer {
     start: ({ ctx }) => (result: Data, key: string) => {
       rejecting(unsendable, () => ctx.publish(name, { [kind]: result }, { id: key }));
     },
-  };
+  }, extendedIntent(writer, { queue: true }));
 }
 
 function resultOf(message: Data, kind: string): Data {
@@ -53,7 +54,7 @@ interface Sender {
 
 const senders = new WeakMap<Queue, Sender>();
 
-function newSender({ name, kind, writer }: Queue): Sender {
+function newSender({ name, kind, writer, onReject = "continue" }: Queue): Sender {
   const start: RequestWriter["start"] = (info) => {
     const send = (writer as RequestWriter).start(info);
     return (result, key) => {
@@ -66,7 +67,8 @@ function newSender({ name, kind, writer }: Queue): Sender {
       }
     };
   };
-  const target: Target = { name, map: (message) => [resultOf(message, kind)], writer: { ...writer, kind: "request", start } };
+  const observed = withIntent({ ...writer, kind: "request", start }, extendedIntent(writer, { on_reject: onReject }));
+  const target: Target = { name, map: (message) => [resultOf(message, kind)], writer: observed };
   const sender: Sender = { integration: { name, source: (_, input) => [{ records: [input] }], targets: [target], onInvalid: "fail" }, rejection: undefined };
   return sender;
 }

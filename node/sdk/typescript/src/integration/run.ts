@@ -18,6 +18,7 @@ import { type Plan, planOf } from "./plan";
 import { previewOf } from "./preview";
 import { Progress } from "./progress";
 import { deliverQuery } from "./querycommit";
+import { rehearse } from "./rehearsal";
 import { originOf, Reopened } from "./reopened";
 import { RepeatedKeys } from "./repeated";
 import { digestOf, type Resend, resendConflict, type ResendState, withLeftovers } from "./resend";
@@ -351,6 +352,7 @@ export function run(ctx: Ctx, input: unknown, integration: Integration): Counts 
   const allowEmpty = integration.onEmpty === "skip" || integration.onEmpty === "write";
   const info: RunInfo = { ctx, meta, allowEmpty, mirrors: plan.mirrors, records: new Records(), preview: Boolean(preview), omissions: [], remembers: begun.remembers, ...(resend && { resend: shortID(begun.run) }) };
   try {
+    if (begun.rehearsal) return rehearse({ ...info, rehearsal: true }, integration, input);
     if (!preview) return new Attempt(info, integration, plan, begun).run(input);
     // Only the editor requests a preview, and it expects this result.
     return previewOf(info, integration, preview.records ? [{ records: preview.records }] : integration.source(info, input)) as unknown as Counts;

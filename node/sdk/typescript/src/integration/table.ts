@@ -1,6 +1,7 @@
 import { hash, ServiceError, type SqlExecutor } from "@signalbox/sdk";
 import { deferrable } from "./background";
 import { Invalid } from "./errors";
+import { type Intent, withIntent } from "./intent";
 import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable, isFakeDatabase } from "./node";
 import { checkNoNul, describeValues, detailsOf } from "./refusal";
@@ -156,6 +157,12 @@ function requireAssumedTypes({ connection, driver, schema, table, columns }: Tab
   if (reason !== "") throw new Invalid(reason);
 }
 
+function intentOfTable({ connection, schema = "", table, mode, key = [], create = false, mirror, columns }: TableOptions): Intent {
+  const retain = columns.filter((column) => column.retain).map(({ name }) => name).sort().join(", ");
+  const cast = Object.fromEntries(columns.map((column) => [column.name, column.cast]));
+  return { kind: "sql", settings: { connection, schema, table, mode, key: key.join(", "), create, max_removed: mirror?.maxRemoved, retain, cast } };
+}
+
 /** Writes rows that have every column, with null for an empty value. In the mode replace, a result is `{ key, rows }`. */
 export function toTable(options: TableOptions): Writer {
   const { connection, driver, mode, columns, key = [] } = options;
@@ -196,5 +203,5 @@ export function toTable(options: TableOptions): Writer {
       }
     };
   }
-  return writer;
+  return withIntent(writer, intentOfTable(options));
 }

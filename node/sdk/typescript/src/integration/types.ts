@@ -40,6 +40,8 @@ export interface RunInfo {
   readonly ctx: Ctx;
   readonly meta: Meta;
   readonly preview: boolean;
+  /** It is not a preview, but starts no writer either. */
+  readonly rehearsal?: boolean;
   readonly records: Records;
   /** The node remembers keys between runs. It does not in a preview, a trial or a test. */
   readonly remembers?: boolean | undefined;

@@ -1,3 +1,4 @@
+import { replaceClock } from "../clock";
 import { nodeHost } from "../host";
 import { span } from "./state";
 
@@ -39,10 +40,5 @@ export function resetClock(): void {
 /** Makes `Date` follow the fake clock. It must run before the built-ins are frozen. */
 export function installClock(): void {
   const realNow = RealDate.now.bind(RealDate);
-  RealDate.now = (): number => stoppedAt ?? realNow();
-  globalThis.Date = new Proxy(RealDate, {
-    construct: (target, args: unknown[], subclass): object => Reflect.construct(target, args.length === 0 ? [target.now()] : args, subclass) as object,
-    apply: (): string => new RealDate(RealDate.now()).toString(),
-  });
-  RealDate.prototype.constructor = Date;
+  replaceClock(() => stoppedAt ?? realNow());
 }
