@@ -235,7 +235,7 @@ async function fail({ api, until }, up) {
  * Leads from the failure groups to the empty list of unresolved messages, and returns the number
  * of clicks that the page received.
  */
-async function fixFailure({ page, look, button }) {
+async function fixFailure({ page, look, button, submit }) {
   const error = 'no rule for order'
   const dialog = page.getByRole('dialog')
   const group = page.locator('.failure-group', { hasText: error })
@@ -258,7 +258,7 @@ async function fixFailure({ page, look, button }) {
   await page.locator('.trial[data-outcome="done"]').waitFor()
   await look('fix-tried')
   await button('Deploy…').click()
-  await dialog.getByRole('button', { name: 'Deploy', exact: true }).click()
+  await submit('Deploy')
   await dialog.getByText(/is running on/).waitFor()
   await look('fix-deployed')
   await dialog.getByRole('button', { name: /^Resend \d+ messages?$/ }).click()

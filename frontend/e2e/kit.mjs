@@ -8,6 +8,7 @@
 //   app(path, init)   calls the desktop's own API below /api
 //   heading(text), button(text), field(pointer), row(text)
 //   more(text)        opens the menu of the page header and returns that entry; choose(text) also clicks it
+//   submit(text)      clicks a dialog's button once its rehearsal has finished, whose result moves the button
 //   until(holds, what) polls until holds returns a truthy value, and returns it
 //   within(what, ms, target, limit = target)
 //                     a speed target; only `make bench` enforces its limit
@@ -56,6 +57,12 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
       return page.getByRole('menuitem', { name, exact: true })
     },
     choose: async (name) => (await kit.more(name)).click(),
+    async submit(name) {
+      const button = page.getByRole('dialog').getByRole('button', { name, exact: true, disabled: false })
+      await button.waitFor()
+      await page.locator('[data-rehearsal=running]').waitFor({ state: 'detached' })
+      await button.click()
+    },
     field: (pointer) => page.locator(`[id="f${pointer}"]`),
     row: (name) => page.getByRole('row', { name }),
     at: (path) => page.evaluate((to) => { location.hash = to }, `#/c/${kit.id}${path}`),

@@ -82,9 +82,9 @@ async function csvToTable({ page, step, look, start, upload, part, select, fill,
   })
 }
 
-async function repair({ page, step, look, at, api, post, part, fill, group, counts, drop, rows, button, dialog, source }) {
+async function repair({ page, step, look, at, api, post, part, fill, group, counts, drop, rows, button, submit, dialog, source }) {
   const save = async () => {
-    await button('Save and deploy').click()
+    await submit('Save and deploy')
     await page.waitForURL(/integrations\/prices$/)
   }
   await step('a failed file opens in the editor, and one click repoints its renamed column', async () => {
@@ -104,6 +104,7 @@ async function repair({ page, step, look, at, api, post, part, fill, group, coun
     await (await until(() => held[0])).continue()
     await page.unroute('**/integration-editor/save')
     await dialog.getByText('Field stock changed').waitFor()
+    await dialog.locator('[data-rehearsal]:not([data-rehearsal=running])').waitFor()
     await dialog.locator('.fold').getByText('Details', { exact: true }).click()
     await dialog.locator('[data-sign="+"]').getByText('In stock').first().waitFor()
     await look('builder-review')
@@ -284,7 +285,7 @@ components:
         lines: {items: {properties: {sku: {type: string}, price: {type: number}}}}
 `.replaceAll('\n', '\r\n')
 
-async function orderToOpenAPI({ page, step, look, at, app, post, start, part, append, constant, counts, files, fill, select, upload, create, button, received, remote, up, id }) {
+async function orderToOpenAPI({ page, step, look, at, app, post, start, part, append, constant, counts, files, fill, select, upload, create, button, submit, received, remote, up, id }) {
   await step('a JSON order reaches an OpenAPI operation, and is routed to a file after a change', async () => {
     await start('Forward a webhook to an API', 'ship')
     await upload('order.json', order('1'))
@@ -321,7 +322,7 @@ async function orderToOpenAPI({ page, step, look, at, app, post, start, part, ap
     await select('Receives', 'The remaining records')
     await select('One result for each', 'items[]')
     await button('Review changes').click()
-    await button('Save and deploy').click()
+    await submit('Save and deploy')
     await page.getByRole('link', { name: 'Open integration' }).waitFor()
     await send('4713')
     assert.match((await files('ship-out', 1))[0], /4713.*12345678901234567890.*A.*\s+4713.*B/)

@@ -12,7 +12,7 @@ const dependencies = JSON.stringify({
   files: { 'rates@1.2.3/index.js': { text: 'export const low = 7, high = 19;' } },
 })
 
-export default async function npm({ page, step, look, at, api, button, heading }) {
+export default async function npm({ page, step, look, at, api, button, submit, heading }) {
   const file = (path) => page.getByRole('navigation', { name: 'Package files' }).getByRole('button', { name: path })
   const write = async (text) => {
     await page.getByRole('textbox', { name: 'Source of main.ts' }).click()
@@ -36,7 +36,7 @@ export default async function npm({ page, step, look, at, api, button, heading }
     await write(code('import { high } from "rates";', 'high'))
     await page.getByText('The package compiles and loads on the cluster').waitFor()
     await button('Deploy…').click()
-    await page.getByRole('dialog').getByRole('button', { name: 'Deploy', exact: true }).click()
+    await submit('Deploy')
     await page.getByRole('dialog').getByText(/is running on all 3 nodes/).waitFor()
     await page.keyboard.press('Escape')
   })

@@ -39,7 +39,7 @@ export default async function services(kit) {
     await button('Deploy…').click()
     const dialog = page.getByRole('dialog')
     if (changed) for (const sign of '-+') await dialog.getByLabel(`Changes in ${changed}`).locator(`[data-sign="${sign}"]`).first().waitFor()
-    await dialog.getByRole('button', { name: 'Deploy', exact: true }).click()
+    await kit.submit('Deploy')
     await dialog.getByText(/is running on all 3 nodes/).waitFor()
     return dialog
   }

@@ -52,7 +52,7 @@ export async function site(kit, name, env) {
 
 /** The controls of the review page and of a rollout's page. */
 export function reviewPage(page) {
-  const planned = () => page.locator('[data-review=ready]').waitFor()
+  const planned = () => page.locator('[data-review=ready]:not(:has([data-rehearsal=running]))').waitFor() // a result moves the plan
   return {
     planned,
     item: (id) => page.locator(`[data-item="${id}"]`),

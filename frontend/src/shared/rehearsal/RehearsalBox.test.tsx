@@ -92,7 +92,7 @@ it('reads from partners only after the user has allowed it', async () => {
 
 it('enables samples without changing other settings, and rehearses again', async () => {
   const { says, click, writes, settled } = await show({ verdict: 'not_rehearsed', omissions: [{ source: 'orders', reason: 'samples_off', text: '', count: 0 }] })
-  await says('Each node of North stores')
+  await says('each node of North stores')
   await click('Retain samples of orders')
   await settled(() => expect(writes.map((one) => one.path)).toEqual(['/rehearsals', '/definitions/channel/orders', '/rehearsals']))
   expect(writes[1]?.body).toMatchObject({ spec: { path: '/orders', messages: { redact: ['iban'], samples: 200 } } })
@@ -101,7 +101,7 @@ it('enables samples without changing other settings, and rehearses again', async
 it('enables the samples of many channels with one click', async () => {
   const names = Array.from({ length: 20 }, (_, i) => `orders${i}`)
   const { says, click, writes, settled } = await show({ verdict: 'not_rehearsed', omissions: names.map((source) => ({ source, reason: 'samples_off', text: '', count: 0 })) })
-  await says('Each node of North stores')
+  await says('each node of North stores')
   await click('Retain samples of all 20 channels')
   await settled(() => expect(writes.map((one) => one.path)).toEqual(['/rehearsals', ...names.map((name) => `/definitions/channel/${name}`), '/rehearsals']))
 })

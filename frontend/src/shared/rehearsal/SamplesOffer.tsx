@@ -7,6 +7,7 @@ import { useDefinition, useDefinitions, useKinds } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { roleName, t } from '../../text'
+import { manualHref } from '../router/manual'
 import { href } from '../router/router'
 import { Failed } from '../ui/states'
 import { plainSpec } from '../values/binding'
@@ -89,7 +90,7 @@ export function ChannelSamples({ cluster, channel, named, enable }: ChannelProps
       <summary>{n > 0 ? t('rehearsal.samples.on', { n }) : t('rehearsal.samples.off')}{named && ` (${channel})`}</summary>
       {open && (
         <>
-          <p className="small">{t('rehearsal.help')}</p>
+          <p className="small">{t('rehearsal.help')} <a href={manualHref('guides/rehearsals', cluster.id)}>{t('rehearsal.manual')}</a></p>
           {content === 'none' && <p className="small">{t('rehearsal.reason.no_content')}</p>}
           {content !== 'none' && n === 0 && <SamplesOffer cluster={cluster} channels={[channel]} enable={enable} />}
           {n > 0 && <Storage cluster={cluster} n={n} />}
