@@ -112,7 +112,9 @@ func (w *worker) rehearse(ctx context.Context) error {
 		return err
 	}
 	defer w.trial.Close()
-	return w.compareAll(ctx, q)
+	err = w.compareAll(ctx, q)
+	w.reads = w.trial.Reads()
+	return err
 }
 
 // check returns the reason why the part must not continue, if any. Connections and samples always follow the
