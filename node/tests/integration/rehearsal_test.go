@@ -1,7 +1,6 @@
 package integration_test
 
 import (
-	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -9,28 +8,11 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/node/wire/rehearsals"
 	"signalbox.internal/odb"
 )
-
-const countries = `{kind: dictionary, name: countries, spec: {table: "shop,erp\nPL,616\nDE,276\n"}}`
-
-// ordersChange returns a promotion of the integration "orders", after replacing pairs of text in its model.
-func (s *site) ordersChange(replacements ...string) rehearsals.Request {
-	s.t.Helper()
-	m := kittest.Must(generate.Parse([]byte(strings.NewReplacer(replacements...).Replace(s.read("testdata", "rehearsed.yaml")))))(s.t)
-	files := map[string][]byte{}
-	for path, text := range generate.Generate(m).Files {
-		files[path] = []byte(text)
-	}
-	return rehearsals.Request{Merge: &api.MergeRequest{
-		Source: api.ProjectSource{ID: "git"}, Answers: api.MergeAnswers{Take: []string{"all"}}, Packages: []api.Package{client.NewPackage(m.Name, files)},
-	}}
-}
 
 func TestRehearsalOnThreeNodes(t *testing.T) {
 	t.Parallel()
@@ -41,16 +23,10 @@ func TestRehearsalOnThreeNodes(t *testing.T) {
 	token := s.JoinToken(client.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{s.Node, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
 	kittest.AwaitMembers(t, nodes...)
-	for i := range 6 {
-		price, country := []string{"10.00", "10.25"}[i%2], []string{"PL", "PL", "DE"}[i%3]
-		s.sendTo(nodes[i%3], "/orders", fmt.Sprintf(`{"id": %d, "price": %s, "qty": %d, "country": %q, "at": "2027-03-01T23:30:00Z"}`, i, price, i+2, country))
-	}
-	harmless := s.ordersChange("version: 1", "version: 1\ndescription: Orders from the shop")
-	s.awaitSamples(harmless, "orders", 6)
+	harmless := s.sendSixOrders(partner, nodes...)
 	revision := kittest.Must(s.API.Status(t.Context()))(t).Revision
-	s.equal("the writes of production", partner.take()["POST /orders"], 6)
 
-	s.sub("mistakes", func(s *site) { findMistakes(s, partner) })
+	s.sub("ten promotions", func(s *site) { rehearseTenPromotions(s, partner) })
 	s.sub("any node shows it", func(s *site) {
 		r := s.rehearse(harmless)
 		s.wantRehearsal(r, rehearsals.VerdictEqual, rehearsals.Counts{Equal: 6})
@@ -84,43 +60,6 @@ func (s *site) startAndAwaitTotal(in rehearsals.Request, total int) string {
 	return id
 }
 
-func findMistakes(s *site, partner *rehearsalPartner) {
-	saved := s.ordersChange()
-	saved.Merge, saved.Integration = nil, s.editedOrders("args: [price, 2]", "args: [price, 0]")
-	for name, c := range map[string]struct {
-		change    rehearsals.Request
-		different int
-		shown     []string
-	}{
-		"rounding":   {s.ordersChange("args: [price, 2]", "args: [price, 1]"), 3, []string{"price", "10.25", "10.3"}},
-		"time zone":  {s.ordersChange("zone: UTC", "zone: Europe/Warsaw"), 6, []string{"2027-03-01 23:30", "2027-03-02 00:30"}},
-		"filter":     {s.ordersChange("is: at_least", "is: greater"), 1, []string{`"kind":"removed"`}},
-		"dictionary": {definitionChange(strings.Replace(countries, "276", "267", 1)), 2, []string{"country", "276", "267"}},
-		"editor":     {saved, 3, []string{"price", "10.25"}},
-	} {
-		r := s.rehearse(c.change)
-		if r.Verdict != rehearsals.VerdictDifferent || r.Counts != (rehearsals.Counts{Equal: 6 - c.different, Different: c.different}) || len(r.Differences) != 1 {
-			s.t.Fatalf("%s: got %s; want one difference in %d samples", name, kittest.JSON(s.t, r), c.different)
-		}
-		s.equal(name+": the count", r.Differences[0].Count, c.different)
-		kittest.WantText(s.t, kittest.JSON(s.t, r.Differences), c.shown...)
-		want := map[string]int{}
-		for i := range 6 {
-			want[fmt.Sprint("GET /customers/", i)] = 1
-		}
-		s.equal(name+": the partner's requests", partner.take(), want)
-	}
-}
-
-// editedOrders returns the request with which the editor saves a change of the integration "orders".
-func (s *site) editedOrders(old, replacement string) *integrations.SaveRequest {
-	var opened integrations.Opened
-	s.get("/model", &opened)
-	m := kittest.Must(generate.Parse([]byte(strings.Replace(s.read("testdata", "rehearsed.yaml"), old, replacement, 1))))(s.t)
-	opened.Model.Targets = m.Targets
-	return &integrations.SaveRequest{Model: opened.Model, Base: opened.Base}
-}
-
 func stopNodeDuringRehearsal(s *site, partner *rehearsalPartner, change rehearsals.Request, victim *nodetest.Node) {
 	s.sendTo(victim, "/orders", `{"id": 9, "price": 1, "qty": 9, "country": "PL", "at": "2027-03-01T23:30:00Z"}`)
 	s.awaitSamples(change, "orders", 7)
@@ -141,7 +80,7 @@ func stopNodeDuringRehearsal(s *site, partner *rehearsalPartner, change rehearsa
 
 const rehearsedCode = `import { service } from "@signalbox/sdk";
 export const quote = service({ name: "quote", handle(ctx, o: any) {
-  const customer: any = ctx.conn.http("api").get("/customers/" + o.id).json();
+  const customer: any = ctx.conn.http("api").get("/customers/" + o.id).json;
   return { name: customer.name, note: o.note };
 } });
 export const echo = service({ name: "echo", handle: (ctx, o: any) => o });`
@@ -164,7 +103,10 @@ func TestRehearsalOnOneNode(t *testing.T) {
 	s.sub("roles and audit", func(s *site) { checkRehearsalAccess(s, noNote) })
 	s.sub("bad requests", rejectBadRehearsals)
 	s.sub("setting", func(s *site) {
-		r := s.rehearse(definitionChange("{kind: channel, name: echo, spec: {method: POST, path: /other, service: echo, messages: {samples: 10}}}"))
+		const echo = "{kind: channel, name: echo, spec: {method: POST, service: echo, messages: {samples: 10}, "
+		r := s.rehearse(definitionChange(echo + "path: /other}}"))
+		s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Rejected: 1}, rehearsals.ReasonSetting)
+		r = s.rehearse(definitionChange(echo + "path: /echo, timeout: 7s}}"))
 		s.wantRehearsal(r, rehearsals.VerdictPartial, rehearsals.Counts{Equal: 1}, rehearsals.ReasonSetting)
 	})
 	s.sub("limit and new revision", func(s *site) {

@@ -24,9 +24,11 @@ func TestRehearsalSpeed(t *testing.T) {
 	}
 	s.awaitSamples(s.ordersChange("args: [price, 2]", "args: [price, 3]"), "orders", messages)
 	change := s.ordersChange("args: [price, 2]", "args: [price, 1]")
+	var r rehearsals.Rehearsal
 	start := time.Now()
-	r := s.rehearse(change)
+	cpu := s.nodeCPU(func() { r = s.rehearse(change) })
 	took := time.Since(start)
+	t.Logf("%.2f s of CPU time, including the partner's", cpu)
 	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: messages})
 	testkit.Within(t, "rehearsing 1,000 messages of 2 kB", took, 5*time.Second)
 }
