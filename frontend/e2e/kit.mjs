@@ -57,12 +57,7 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
       return page.getByRole('menuitem', { name, exact: true })
     },
     choose: async (name) => (await kit.more(name)).click(),
-    async submit(name) {
-      const button = page.getByRole('dialog').getByRole('button', { name, exact: true, disabled: false })
-      await button.waitFor()
-      await page.locator('[data-rehearsal=running]').waitFor({ state: 'detached' })
-      await button.click()
-    },
+    submit: (name) => submit(page, name),
     field: (pointer) => page.locator(`[id="f${pointer}"]`),
     row: (name) => page.getByRole('row', { name }),
     at: (path) => page.evaluate((to) => { location.hash = to }, `#/c/${kit.id}${path}`),
@@ -96,6 +91,13 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
     },
   }
   return kit
+}
+
+async function submit(page, name) {
+  const button = page.getByRole('dialog').getByRole('button', { name, exact: true, disabled: false })
+  await button.waitFor()
+  await page.locator('[data-rehearsal=running]').waitFor({ state: 'detached' })
+  await button.click()
 }
 
 /** The texts of column headings and times that are clipped, even by a part of a pixel. */

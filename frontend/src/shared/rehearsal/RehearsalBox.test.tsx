@@ -58,7 +58,7 @@ it('shows the counts, and each difference with its example as text', async () =>
   const example = { sample: 'c1', before: '1.25', after: '<b>1.3</b>' }
   const { says, box } = await show({ verdict: 'different', total: 200, equal: 188, different: 9, rejected: 3, differences: [{ source: 'orders', target: 'erp', field: 'price', kind: 'changed', count: 9, example }] })
   await says('200 messages: 188 equal, 9 different, 3 now rejected')
-  expect([...box()?.querySelectorAll('caption, td') ?? []].map((one) => one.textContent)).toEqual(['orders → erp', 'price', 'Changed in 9 messagesExample: c1', '"1.25"', '"<b>1.3</b>"'])
+  expect([...box()?.querySelectorAll('caption, td') ?? []].map((one) => one.textContent)).toEqual(['orders → erp', 'price', 'Changed in 9 messages', '"1.25"', '"<b>1.3</b>"', 'Example from c1'])
 })
 
 it.each<[string, Partial<Rehearsal> | number, string, string]>([

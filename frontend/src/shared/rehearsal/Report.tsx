@@ -60,19 +60,19 @@ function Differences({ of }: { of: [Difference, ...Difference[]] }): ReactNode {
       <thead>
         <tr><th>{t('rehearsal.column.field')}</th><th>{t('rehearsal.column.difference')}</th><th>{t('rehearsal.column.before')}</th><th>{t('rehearsal.column.after')}</th></tr>
       </thead>
-      <tbody>
-        {of.map(({ field, kind, count, example }) => (
-          <tr key={`${kind} ${field}`}>
+      {of.map(({ field, kind, count, example }) => (
+        <tbody key={`${kind} ${field}`}>
+          <tr>
             <td className={field ? undefined : 'prose'}>{field || t('rehearsal.whole')}</td>
-            <td className="prose">
-              {t('rehearsal.inMessages', { kind: optionalText(`rehearsal.kind.${kind}`) ?? kind, n: count })}
-              <div className="quiet">{example.line ? t('rehearsal.example.line', { sample: example.sample, line: String(example.line) }) : t('rehearsal.example', { sample: example.sample })}</div>
-            </td>
+            <td className="prose">{t('rehearsal.inMessages', { kind: optionalText(`rehearsal.kind.${kind}`) ?? kind, n: count })}</td>
             <Value side="old" value={example.before} isReason={kind === 'accepted'} accepted={kind === 'rejected'} />
             <Value side="new" value={example.after} isReason={kind === 'rejected'} accepted={kind === 'accepted'} />
           </tr>
-        ))}
-      </tbody>
+          <tr>
+            <td colSpan={4} className="prose quiet rehearsal-example">{example.line ? t('rehearsal.example.line', { sample: example.sample, line: String(example.line) }) : t('rehearsal.example', { sample: example.sample })}</td>
+          </tr>
+        </tbody>
+      ))}
     </table>
   )
 }

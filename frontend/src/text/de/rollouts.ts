@@ -194,7 +194,7 @@ export const rollouts = {
   'rollout.state.rehearsing': 'Vergleichslauf läuft',
   'rollout.state.rolled_back': 'Zurückgenommen',
   'rollout.state.skipped': 'Übersprungen',
-  'rollout.state.stopped': 'Vom Vergleichslauf gestoppt',
+  'rollout.state.stopped': 'Gestoppt',
   'rollout.state.untouched': 'Nicht geändert',
   'rollout.state.unverified': 'Nicht verifiziert',
   'rollout.summary.aborted': 'Abgebrochen',

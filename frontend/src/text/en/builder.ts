@@ -320,7 +320,7 @@ export const builder = {
   'builder.save.skips': 'Every record of the sample is skipped. Check the conditions.',
   'builder.save.title': 'Changes to {name}',
   'builder.save.withSample': 'Sample records are stored. Anyone who can read code will see them.',
-  'builder.save.withoutSample': 'Of the sample, only field names and types are stored.',
+  'builder.save.withoutSample': 'Of the editor’s sample, only field names and types are stored.',
   'builder.saved': '{name} was saved.',
   'builder.scale': 'Maximum decimal places',
   'builder.secondPlaces': 'Decimal places of a second',

@@ -193,7 +193,7 @@ export const rollouts = {
   'rollout.state.rehearsing': 'Rehearsing',
   'rollout.state.rolled_back': 'Reverted',
   'rollout.state.skipped': 'Skipped',
-  'rollout.state.stopped': 'Stopped by rehearsal',
+  'rollout.state.stopped': 'Stopped',
   'rollout.state.untouched': 'Not changed',
   'rollout.state.unverified': 'Not verified',
   'rollout.summary.aborted': 'Aborted',
