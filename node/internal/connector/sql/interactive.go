@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"net/http"
+	"strings"
 	"sync/atomic"
 
 	"signalbox.internal/node/internal/connector"
@@ -28,6 +29,8 @@ type openTx struct {
 	effects service.TransactionEffects
 	wrote   string // the latest statement that modified rows
 	altered bool   // a statement changed the schema
+
+	readOnly bool // it has disabled its own writes, as those of previews and rehearsals do
 }
 
 type beginArgs struct {
@@ -221,6 +224,7 @@ func (s *link) within(ctx context.Context, st statement, b bound, do func(contex
 		s.schemaChanged()
 	}
 	t.failed = ""
+	t.readOnly = t.readOnly || strings.HasPrefix(b.source, "SELECT set_config('transaction_read_only', 'on'")
 	return nil
 }
 
@@ -245,6 +249,12 @@ func (t *openTx) prepare(ctx context.Context, b bound) error {
 func (t *openTx) fail(ctx context.Context, err error, fatal bool) error {
 	s := t.link
 	f, fromDB := s.dialect.fault(err)
+	if t.readOnly && f.sqlstate == "25006" { // this is no failover, so the pool and the connection's health are not affected
+		details := map[string]any{"connection": s.name}
+		f.describe(details)
+		t.failed = s.name + ": " + s.hidden.Clean(f.message)
+		return &service.Error{Status: http.StatusInternalServerError, Code: service.CodeSQL, Message: t.failed, Details: details}
+	}
 	if f.stale {
 		s.leaveIdle()
 		t.tx.restore = func(context.Context) error { return err } // discards the connection

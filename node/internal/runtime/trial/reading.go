@@ -139,7 +139,7 @@ func (r *reader) transaction(ctx context.Context, c *service.Call, connection, k
 	if err := r.call(ctx, c, "sql.begin", args, &result); err != nil {
 		return "", err
 	}
-	if result.Dialect == "postgres" { // a rollback does not reset sequences
+	if result.Dialect == "postgres" { // a rollback does not reset sequences; the connector recognizes this statement
 		args["transaction"], args["sql"] = result.Transaction, "SELECT set_config('transaction_read_only', 'on', true)"
 		if err := r.call(ctx, c, "sql.one", args, new(any)); err != nil {
 			return "", err
