@@ -21,8 +21,8 @@ func compareExecutions(before, after *execution) *findings {
 		f.add(place{}, rehearsals.NowRejected, absent{}, after.failure)
 	case before.failure != nil:
 		f.add(place{}, rehearsals.NowAccepted, before.failure, absent{})
-	case len(before.calls)+len(after.calls) == 0: // such as an empty file
-		f.omit(rehearsals.ReasonNoSamples, "")
+	case len(before.calls)+len(after.calls) == 0:
+		f.omit(rehearsals.ReasonUnreadable, "it has no records")
 	default:
 		f.compareResults(before, after)
 	}
@@ -44,7 +44,7 @@ func (f *findings) compareResults(before, after *execution) {
 	for i := range max(len(before.calls), len(after.calls)) {
 		b, a := itemAt(before.calls, i), itemAt(after.calls, i)
 		f.compareWrites(b.writes, a.writes)
-		stopped := b.stopped && b.body == nil || a.stopped && a.body == nil
+		stopped := b.stopped || a.stopped
 		f.upToFirstWrite = f.upToFirstWrite || stopped
 		if withResponses && !stopped {
 			f.compareJSON(place{}, b.body, a.body)

@@ -48,7 +48,8 @@ type observedCall struct {
 	cancel    context.CancelFunc
 
 	mu        sync.Mutex
-	stopped   bool
+	stopped   bool // at a write, or because it cannot be rehearsed
+	ended     bool
 	interrupt *time.Timer
 	waited    time.Duration // for reads
 	cursors   map[string]*cursor
@@ -86,13 +87,15 @@ func (o *observedCall) end() (stopped bool) {
 	if o.interrupt != nil {
 		o.interrupt.Stop()
 	}
-	stopped, o.stopped, o.cursors = o.stopped, true, nil
-	return stopped
+	o.ended, o.cursors = true, nil
+	return o.stopped
 }
+
+func (o *observedCall) isRunning() bool { return !o.stopped && !o.ended }
 
 // stop denies further operations, so catching its error gains the code nothing. The caller holds mu.
 func (o *observedCall) stop() error {
-	if !o.stopped {
+	if o.isRunning() {
 		o.stopped, o.interrupt = true, time.AfterFunc(stopGrace, o.cancel)
 	}
 	return errStopped
@@ -100,7 +103,7 @@ func (o *observedCall) stop() error {
 
 // skip stops the call, and with it the execution. The caller holds mu.
 func (o *observedCall) skip(reason, detail string) error {
-	if !o.stopped {
+	if o.isRunning() {
 		o.execution.omission = omission{reason, detail}
 	}
 	return o.stop()

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// interceptor replaces a host operation in a rehearsal. It runs with the mutex of o, unless that is stopped.
+// interceptor replaces a host operation in a rehearsal. It runs with the mutex of o, and only while o is running.
 type interceptor func(ctx context.Context, o *observedCall, r request) (any, error)
 
 // request is one use of a host operation.
@@ -47,7 +47,7 @@ func rehearsalOperations(snap *odb.Snapshot, reads *responses) map[string]servic
 			o := callOf(ctx)
 			o.mu.Lock()
 			defer o.mu.Unlock()
-			if o.stopped {
+			if !o.isRunning() {
 				return nil, errStopped
 			}
 			return run(ctx, o, request{c, name, args})

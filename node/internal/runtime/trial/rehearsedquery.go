@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/rehearsals"
 )
 
 // defaultBatch is the number of rows that a cursor returns at a time, unless the code sets another.
@@ -42,26 +44,36 @@ func querying(read interceptor) interceptor {
 		if err != nil || r.operation != "sql.open" {
 			return result, err
 		}
-		c := &cursor{size: defaultBatch}
-		if in.Size > 0 {
-			c.size = in.Size
-		}
-		text, _ := result.(json.RawMessage)
-		if err := json.Unmarshal(text, &c.rows); err != nil {
-			return nil, err
-		}
-		if o.cursors == nil {
-			o.cursors = map[string]*cursor{}
-		}
-		o.opened++
-		return o.nextBatch(strconv.Itoa(o.opened), c), nil
+		rows, _ := result.(json.RawMessage)
+		return o.openCursor(rows, cmp.Or(max(in.Size, 0), defaultBatch))
 	}
+}
+
+// openCursor returns the first batch of a list of rows.
+func (o *observedCall) openCursor(rows json.RawMessage, size int) (any, error) {
+	held := len(rows)
+	for _, open := range o.cursors {
+		held += open.bytes
+	}
+	if held > maxResponses {
+		return nil, o.skip(rehearsals.ReasonTooLarge, "")
+	}
+	c := &cursor{size: size, bytes: len(rows)}
+	if err := json.Unmarshal(rows, &c.rows); err != nil {
+		return nil, err
+	}
+	if o.cursors == nil {
+		o.cursors = map[string]*cursor{}
+	}
+	o.opened++
+	return o.nextBatch(strconv.Itoa(o.opened), c), nil
 }
 
 // cursor has the rows that the code has not fetched yet.
 type cursor struct {
-	rows []json.RawMessage
-	size int
+	rows  []json.RawMessage
+	size  int // rows of a batch
+	bytes int
 }
 
 // batch is the result of sql.open and sql.fetch.
