@@ -2,6 +2,7 @@ package trial
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -45,8 +46,10 @@ func pairBy[T any](before, after []T, keys ...func(*T) string) []pair {
 // isReordered reports whether the elements that both versions have are in another order.
 func isReordered(pairs []pair) bool {
 	common := slices.DeleteFunc(slices.Clone(pairs), func(p pair) bool { return p.before < 0 || p.after < 0 })
-	return !slices.IsSortedFunc(common, func(a, b pair) int { return a.after - b.after })
+	return !slices.IsSortedFunc(common, byProposedOrder)
 }
+
+func byProposedOrder(a, b pair) int { return a.after - b.after }
 
 // integrationComparison compares two runs of an integration.
 type integrationComparison struct {
@@ -128,7 +131,7 @@ func (c *integrationComparison) compareTargets(t pair) {
 	at.ordered = a.Kind == "soap" || textMember(a.Settings, "format") == "xml"
 	written := c.compareRecords(at, t)
 	if a.Ordered && isReordered(written) {
-		c.add(at.member(fieldOrder), rehearsals.Changed, c.linesOf(written), c.linesOf(slices.SortedFunc(slices.Values(written), func(x, y pair) int { return x.after - y.after })))
+		c.add(at.member(fieldOrder), rehearsals.Changed, c.linesOf(written), c.linesOf(slices.SortedFunc(slices.Values(written), byProposedOrder)))
 	}
 	switch {
 	case b.SuccessWhen != a.SuccessWhen, len(written) > 0 && (a.Late || b.Late):
@@ -149,9 +152,7 @@ func (c *integrationComparison) compareRecords(at place, target pair) (written [
 		if bytes.Equal(resultsBefore, resultsAfter) {
 			continue
 		}
-		if at.line = a.Line; p.after < 0 {
-			at.line = b.Line
-		}
+		at.line = cmp.Or(a.Line, b.Line)
 		listBefore, _ := decoded(resultsBefore).([]any)
 		listAfter, _ := decoded(resultsAfter).([]any)
 		c.compareLists(at, listBefore, listAfter)

@@ -66,7 +66,8 @@ func (r *Runner) newResponses(change Change) *responses {
 func (s *responses) startSample() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.available = maxResponses; s.size > maxResponses {
+	s.available = maxResponses
+	if s.size > maxResponses {
 		clear(s.byRead)
 		s.size = 0
 	}
