@@ -134,7 +134,7 @@ func (c *integrationComparison) compareTargets(t pair) {
 		c.add(at.member(fieldOrder), rehearsals.Changed, c.linesOf(written), c.linesOf(slices.SortedFunc(slices.Values(written), byProposedOrder)))
 	}
 	switch {
-	case b.SuccessWhen != a.SuccessWhen, len(written) > 0 && (a.Late || b.Late):
+	case b.SuccessWhen != a.SuccessWhen, len(c.records) > 0 && (a.Late || b.Late): // also its condition can need the response
 		c.omit(rehearsals.ReasonResponse, a.Name)
 	case len(written) > 0 && (a.Custom || b.Custom):
 		c.omit(rehearsals.ReasonOperation, "the custom writer of "+a.Name)

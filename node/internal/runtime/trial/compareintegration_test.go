@@ -81,3 +81,39 @@ func TestRehearseIntegration(t *testing.T) {
 		})
 	}
 }
+
+func TestRehearseGroupsAndResponses(t *testing.T) {
+	t.Parallel()
+	const model = `version: 1
+name: orders
+source:
+  channel: {path: /orders, method: POST, async: true}
+  format: json
+  records: orders[]
+  fields: [{path: id}, {path: country}]
+steps:
+  - filter: {field: id, is: at_least, value: 1}
+  - group: {by: [country]}
+order: listed
+targets:
+  - name: erp
+    connection: api
+    http: {method: POST, path: /orders}
+    response: order
+    response_example: '{"no": 17}'
+    fields: [{to: 'json.ids[]', value: {from: '$rows[].id'}}]
+  - name: event
+    publish: {broker: topic, topic: created}
+    fields: [{to: number, value: {from: $order.no}}]
+`
+	r := newRig(t, integration(t, model))
+	for _, c := range []struct{ old, replacement, want string }{
+		{"value: 1", "value: 0", "not rehearsed; response event"},
+		{"value: 1", "value: 2", `different; response event; line 2 removed erp json.ids[] "1" >`},
+		{"topic: created", "topic: new", `different; response event; line 1 changed event topic "created" > "new"`},
+	} {
+		h := r.rehearse(r.change(integration(t, model, c.old, c.replacement)))
+		wantResult(t, h.Compare(t.Context(), message(t.Context(), "orders.run", orders(3))), c.want)
+	}
+	r.wantSent()
+}
