@@ -56,7 +56,7 @@ func must[T any](value T, err error) func(*testing.T) T {
 func newRig(t *testing.T, current deploy.Source) *rig {
 	t.Helper()
 	r := &rig{t: t, store: must(sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")}))(t)}
-	engine, registry := must(quickjs.New(quickjs.Config{LoadTimeout: testkit.Patience, MemoryPerVM: 32 << 20}))(t), service.NewRegistry()
+	engine, registry := must(quickjs.New(quickjs.Config{LoadTimeout: testkit.Patience, StuckAfter: testkit.Patience, MemoryPerVM: 32 << 20}))(t), service.NewRegistry()
 	var manager *deploy.Manager
 	var err error
 	r.deployer, manager, err = deploy.New(deploy.Config{
