@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/todo"
 )
 
 // incidents leaves each kind of work half done. The returned function repairs it as an operator
@@ -14,10 +15,11 @@ import (
 func (s *site) incidents() (repair func()) {
 	repairs := []func(){
 		s.rejectedBooking(), s.rejectedTransfer(), s.unknownPayment(), s.unconfirmedDose(),
-		s.waitingOrder(), s.parkedOrder(), s.rejectedRecord(), s.interruptedFile(),
+		s.waitingOrder(), s.parkedOrder(), s.rejectedRecord(), s.interruptedFile(), s.rejectedAdmission(),
 	}
 	s.verify()
 	return func() {
+		s.awaitTodo("the incidents", hasKinds(todo.KindFailedMessages, todo.KindOutcome, todo.KindRejectedRecords))
 		for _, repair := range repairs {
 			repair()
 			s.verify()

@@ -23,7 +23,7 @@ const (
 	responseLost       // once, after the effect
 )
 
-// ledger holds the effects on a site's ERP and device. An entry is "ACTION NUMBER", followed by its
+// ledger holds the effects on a site's ERP, device and laboratory. An entry is "ACTION NUMBER", followed by its
 // values. The partners deduplicate nothing.
 type ledger struct {
 	mu       sync.Mutex

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/todo"
 )
 
 // oldRelease has projects and devices, but no merges, integrations or workflows.
@@ -40,7 +41,7 @@ func TestMonth(t *testing.T) {
 	m.phase("the old release", m.install)
 	m.phase("upgrade", func() { m.upgrade(current) })
 	m.phase("repairs", m.afterUpgrade...)
-	m.phase("an integration and a workflow", m.addFeatures)
+	m.phase("integrations and a workflow", m.addFeatures)
 	m.phase("hotfix", m.hotfix)
 	m.phase("changed input", m.changeInput)
 	m.phase("throttling", m.onSites(throttle))
@@ -54,11 +55,14 @@ func TestMonth(t *testing.T) {
 	m.phase("repairs", m.afterExpiry...)
 	m.phase("key rotation", m.onSites((*site).rotateKeys))
 	m.phase("repairs", m.afterRotation...)
+	m.phase("rehearsals", m.rehearsePromotions)
 	m.phase("restore", m.onSites((*site).loseAndRestore))
 	m.phase("repairs", m.afterRestore...)
 	m.phase("a conflict with the hotfix", m.promoteConflict)
+	m.phase("a removal", m.onSites((*site).shrinkCatalog))
 	for _, s := range append(m.sites, m.test) {
 		s.awaitIdle()
+		s.awaitTodo("no item", func(items []todo.TodoItem) bool { return len(items) == 0 })
 		s.stop()
 		s.verify()
 		t.Logf("the partners of %s hold the %d expected entries", s.name, len(s.expected))
@@ -112,6 +116,9 @@ func (m *month) upgrade(binary string) {
 		s.underLoad(func() {
 			s.upgrade(s.fleet.Boxes[0])
 			s.erp.start(m.t)
+			if len(s.fleet.Boxes) > 1 {
+				m.rehearseOnMixedReleases(s)
+			}
 			for _, b := range s.fleet.Boxes[1:] {
 				s.upgrade(b)
 			}
@@ -138,4 +145,6 @@ func passMonth(s *site) {
 	s.expire()
 	s.run("set", "channel", "bank", "enabled=true")
 	s.workday()
+	s.awaitTodo("the order without approval", hasKinds(todo.KindFailedRuns))
+	s.run("workflow", "close", workflow, no)
 }

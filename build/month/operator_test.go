@@ -8,6 +8,8 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/todo"
 )
 
 // These methods use Signalbox's lists only to find what an operator acts on.
@@ -74,6 +76,27 @@ func (s *site) failedFile(name string) string {
 		return true, nil, err
 	})
 	return path
+}
+
+// awaitTodo waits until the to-do list is complete and satisfies a condition.
+func (s *site) awaitTodo(what string, holds func([]todo.TodoItem) bool) []todo.TodoItem {
+	s.t.Helper()
+	var list todo.TodoList
+	s.await("the to-do list to have "+what, func() (_ bool, _ any, err error) {
+		list, err = client.Call(s.t.Context(), s.api(), todo.ListTodo, wire.None{})
+		return len(list.Incomplete) == 0 && holds(list.Items), list, err
+	})
+	return list.Items
+}
+
+func hasKinds(kinds ...string) func([]todo.TodoItem) bool {
+	return func(items []todo.TodoItem) bool {
+		missing := slices.Clone(kinds)
+		for _, item := range items {
+			missing = slices.DeleteFunc(missing, func(kind string) bool { return kind == item.Kind })
+		}
+		return len(missing) == 0
+	}
 }
 
 // awaitIdle waits until all queued messages are acknowledged.

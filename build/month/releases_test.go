@@ -27,10 +27,12 @@ func (m *month) edit(name, from, to string) string {
 	return path
 }
 
-func (m *month) deployIntegration() {
-	m.test.run("generate", m.source("stock"))
-	m.test.run("deploy", m.source("stock"))
-	m.test.run("apply", "-f", m.source("stock/definitions.yaml"))
+func (m *month) deployIntegration(names ...string) {
+	for _, name := range names {
+		m.test.run("generate", m.source(name))
+		m.test.run("deploy", m.source(name))
+		m.test.run("apply", "-f", m.source(name+"/definitions.yaml"))
+	}
 }
 
 // release tries the test cluster's configuration and exports it.
@@ -47,7 +49,8 @@ func (m *month) promote(s *site, flags ...string) {
 
 // addFeatures promotes what the old release lacked. The first merge has no origin, so it needs --take.
 func (m *month) addFeatures() {
-	m.deployIntegration()
+	m.test.run("apply", "-f", m.source("lab.yaml"))
+	m.deployIntegration("stock", "catalog", "adt")
 	m.test.run("deploy", m.source("sales.ts"))
 	m.test.run("set", "channel", "orders", "method=POST", "path=/orders", "service="+workflow)
 	m.test.run("set", "channel", "meter", "readings.buffer=disk")
@@ -55,6 +58,7 @@ func (m *month) addFeatures() {
 	m.release()
 	for _, s := range m.sites {
 		s.underLoad(func() { m.promote(s, "--take", "all") })
+		s.retainSamples()
 		s.workday()
 	}
 }
@@ -64,7 +68,7 @@ func (m *month) addFeatures() {
 func (m *month) changeInput() {
 	const header = "SKU;Title;Price"
 	m.edit("stock/integration.yaml", "value: Name", "value: Title")
-	m.deployIntegration()
+	m.deployIntegration("stock")
 	m.test.header = header
 	m.release()
 	for _, s := range m.sites {

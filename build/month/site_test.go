@@ -22,7 +22,7 @@ import (
 	"signalbox.internal/node/nodetest"
 )
 
-// site is a cluster with its own partners: an ERP, a device, an inbox and a warehouse database.
+// site is a cluster with its own partners: an ERP, a device, a laboratory, an inbox and a warehouse database.
 type site struct {
 	*ledger
 	t      *testing.T
@@ -34,6 +34,8 @@ type site struct {
 	erp       *erp
 	device    *device
 	warehouse *sql.DB
+	adt       string   // where the HL7 relay listens
+	catalog   []string // the articles of the latest catalog
 	serial    atomic.Int64
 
 	// What the site's current release is expected to send and read.
@@ -43,7 +45,7 @@ type site struct {
 func newSite(t *testing.T, name, binary, odb string, nodes int) *site {
 	s := &site{
 		ledger: &ledger{faults: map[string]fault{}}, t: t, name: name, binary: binary, share: t.TempDir(),
-		account: "4000", carrier: "road", header: "SKU;Name;Price",
+		adt: testkit.Address(t), account: "4000", carrier: "road", header: "SKU;Name;Price",
 	}
 	s.device = newDevice(t, s.ledger)
 	s.erp = &erp{ledger: s.ledger, address: testkit.Address(t), key: "the-key-of-" + name}
@@ -54,7 +56,7 @@ func newSite(t *testing.T, name, binary, odb string, nodes int) *site {
 	s.warehouse, err = sql.Open("sqlite3", filepath.Join(s.share, "warehouse.db"))
 	must(t, err)
 	t.Cleanup(func() { s.warehouse.Close() })
-	_, err = s.warehouse.Exec("PRAGMA journal_mode=wal; CREATE TABLE stock (sku TEXT, name TEXT, price TEXT)")
+	_, err = s.warehouse.Exec("PRAGMA journal_mode=wal; CREATE TABLE stock (sku TEXT, name TEXT, price TEXT); CREATE TABLE catalog (sku TEXT PRIMARY KEY, name TEXT)")
 	must(t, err)
 
 	s.fleet = nodetest.NewFleet(t, nodetest.FleetConfig{
@@ -65,6 +67,8 @@ func newSite(t *testing.T, name, binary, odb string, nodes int) *site {
 	s.run("set", "security", "erp", "type=apikey", "header=X-Key", "key="+s.erp.key)
 	s.run("set", "variable", "erp_url", "value=http://"+s.erp.address)
 	s.run("set", "variable", "plc_port", fmt.Sprint("value=", s.device.port))
+	s.run("set", "variable", "lab_port", fmt.Sprint("value=", startLab(t, s.ledger)))
+	s.run("set", "variable", "adt_listen", "value="+s.adt)
 	s.run("set", "variable", "inbox", "value="+s.inbox(""))
 	return s
 }
@@ -139,7 +143,8 @@ func (s *site) verify() {
 	s.t.Helper()
 	s.must(poll(func() error {
 		var rows sql.NullString
-		err := s.warehouse.QueryRow("SELECT group_concat(concat_ws(' ', 'row', sku, name, price), '|') FROM stock").Scan(&rows)
+		err := s.warehouse.QueryRow(`SELECT group_concat(entry, '|') FROM (
+			SELECT concat_ws(' ', 'row', sku, name, price) AS entry FROM stock UNION ALL SELECT concat_ws(' ', 'article', sku, name) FROM catalog)`).Scan(&rows)
 		return errors.Join(err, s.compare(strings.FieldsFunc(rows.String, func(r rune) bool { return r == '|' })))
 	}))
 }

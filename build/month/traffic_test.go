@@ -105,6 +105,8 @@ func (s *site) workday() {
 	no := s.number()
 	s.expect(s.order(no, "60d")...)
 	s.expect(s.upload(s.header, s.number(), s.number(), s.number())...)
+	s.expect(s.admit(s.number()))
+	s.replaceArticle()
 	s.basicTraffic()
 	s.approve(no)
 	s.verify()

@@ -1,0 +1,63 @@
+//go:build linux
+
+package month_test
+
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/rehearsals"
+)
+
+// rehearseOnMixedReleases runs while only a site's first node is upgraded. The others must be reported.
+func (m *month) rehearseOnMixedReleases(s *site) {
+	code, err := os.ReadFile(m.source("billing.ts"))
+	s.must(err)
+	changed := client.NewPackage("billing", map[string][]byte{"billing.ts": append(code, "// changed\n"...)})
+	r, err := client.Call(s.t.Context(), s.api(), rehearsals.StartRehearsal, wire.Body[rehearsals.Request]{Body: rehearsals.Request{Packages: []client.Package{changed}}})
+	s.must(err)
+	id := rehearsals.IDInput{ID: r.ID}
+	s.await("a rehearsal without the older nodes", func() (bool, any, error) {
+		r, err := client.Call(s.t.Context(), s.api(), rehearsals.ShowRehearsal, id)
+		older := slices.ContainsFunc(r.Omissions, func(o rehearsals.Omission) bool { return strings.Contains(o.Text, "older release") })
+		return older && r.Incomplete && r.Verdict == rehearsals.VerdictNotRehearsed, r, err
+	})
+}
+
+// retainSamples enables samples on a site only. Later promotions and renames must not disable them.
+func (s *site) retainSamples() {
+	s.run("set", "channel", "doses", "messages.samples=50")
+	s.run("set", "channel", "adt", "messages.samples=50")
+}
+
+// rehearsePromotions promotes three mistakes, which the sites must reject, and then an equivalent version.
+func (m *month) rehearsePromotions() {
+	m.onSites((*site).workday)()
+	m.edit("catalog/integration.yaml", "value: Name", "value: SKU")
+	m.edit("adt/integration.yaml", "constant: LAB", "constant: LIS")
+	m.test.run("deploy", m.edit("plant.ts", "[0, 1, 2]", "[2, 1, 0]"))
+	m.deployIntegration("catalog", "adt")
+	m.test.run("export", "--project", m.project)
+	for _, s := range m.sites {
+		err := s.command(s.fleet.Boxes[0], "apply", "--project", m.project, "--merge", "--rehearse")
+		for _, want := range []string{"changed catalog > table", "changed adt > lab", "changed dosing", "nothing was changed"} {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				m.t.Fatalf("%s: the promotion of the mistakes returned %v, want %q", s.name, err, want)
+			}
+		}
+		s.workday()
+	}
+
+	m.edit("catalog/integration.yaml", "to: name, value: SKU", "to: name, value: {from: Name}")
+	m.edit("adt/integration.yaml", "constant: LIS", "constant: 'LAB'")
+	m.test.run("deploy", m.edit("plant.ts", "[2, 1, 0]", "[0, 1, 1 + 1]"))
+	m.deployIntegration("catalog", "adt")
+	m.release()
+	for _, s := range m.sites {
+		m.promote(s, "--rehearse")
+		s.workday()
+	}
+}
