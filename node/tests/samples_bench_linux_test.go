@@ -15,6 +15,8 @@ import (
 	"signalbox.internal/node/tests/kittest"
 )
 
+var sampledOrder = orderWithLines(20)
+
 func samplesDir(p *nodetest.Process) string {
 	return filepath.Join(filepath.Dir(p.CA), "..", "data", "messages", "samples")
 }
@@ -37,11 +39,10 @@ func TestPaceWithSamples(t *testing.T) {
 	p := upWith(t, kittest.Binary(t), orderMapping, `
 - {kind: channel, name: plain, spec: {method: POST, path: /plain, service: order.map}}
 - {kind: channel, name: sampled, spec: {method: POST, path: /sampled, service: order.map, messages: {samples: 200}}}`)
-	order := orderWithLines(20)
-	postRate(t, p.Traffic, "/sampled", order, time.Second) // warms up the engine
+	postRate(t, p.Traffic, "/sampled", sampledOrder, time.Second) // warms up the engine
 	measure := func(path string) (rate, cpu float64) {
 		before := cpuTicksOf(t, p)
-		rate = postRate(t, p.Traffic, path, order, time.Second)
+		rate = postRate(t, p.Traffic, path, sampledOrder, time.Second)
 		return rate, (cpuTicksOf(t, p) - before) / rate
 	}
 	var ratios, cpuRatios []float64
@@ -61,10 +62,9 @@ func TestPaceWithSamples(t *testing.T) {
 func TestWritesOfSamples(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	const period = 65 * time.Second // two writes
-	order := orderWithLines(20)
 	measure := func(send func(traffic string) (rate float64)) float64 {
 		p := upWith(t, kittest.Binary(t), orderMapping, `{kind: channel, name: sampled, spec: {method: POST, path: /sampled, service: order.map, messages: {samples: 200}}}`)
-		nodetest.Do(t, "POST", p.Traffic+"/sampled", order, "Content-Type", "application/json")
+		nodetest.Do(t, "POST", p.Traffic+"/sampled", sampledOrder, "Content-Type", "application/json")
 		testkit.Eventually(t, "the first sample is written", func() bool { return len(testkit.Glob(t, samplesDir(p), "*")) == 1 })
 		stop := countWrites(samplesDir(p))
 		rate := send(p.Traffic)
@@ -80,11 +80,11 @@ func TestWritesOfSamples(t *testing.T) {
 		tick := time.Tick(time.Second / rate)
 		for range rate * period / time.Second {
 			<-tick
-			nodetest.Do(t, "POST", traffic+"/sampled", order, "Content-Type", "application/json")
+			nodetest.Do(t, "POST", traffic+"/sampled", sampledOrder, "Content-Type", "application/json")
 		}
 		return rate
 	})
-	fast := measure(func(traffic string) float64 { return postRate(t, traffic, "/sampled", order, period) })
+	fast := measure(func(traffic string) float64 { return postRate(t, traffic, "/sampled", sampledOrder, period) })
 	testkit.Report(t, testkit.Measured("samples written at the full request rate", fast, "kB").Against("20 requests/s", slow).AtMost(1.5).Target(1.1))
 }
 

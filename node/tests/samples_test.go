@@ -55,7 +55,7 @@ func TestSamplesOverTime(t *testing.T) {
 	define := func(name, messages string) {
 		n.Apply("{kind: channel, name: " + name + ", spec: {method: POST, path: /orders, service: sampled.echo, messages: {" + messages + "}}}")
 	}
-	post := func(body string) nodetest.Answer { return n.Do(http.MethodPost, "/orders", body) }
+	post := func(body string) { n.Do(http.MethodPost, "/orders", body) }
 	define("orders", "samples: 3")
 	post(`"evicted"`)
 	awaitSamples(t, n, rehearsals.Counts{Different: 1}, "evicted")

@@ -97,9 +97,9 @@ func TestReplayUsesGivenFileChannel(t *testing.T) {
 	r := newRig(t, "a", t.TempDir(), fileChannel(``, ``))
 	r.put("done/2026-01-01/a.csv", "n\n\xe4\n2\n", 0)
 	for spec, want := range map[string]string{
-		fileChannel(``, `,"charset":"windows-1251"`):                            `[{"n":"д"},{"n":"2"}]`,
-		fileChannel(``, `,"batch":1,"charset":"latin1"`):                                     `[{"n":"2"}]`,
-		fileChannel(``, `,"batch":1,"min_records":5,"charset":"latin1"`):                     "invalid: ",
+		fileChannel(``, `,"charset":"windows-1251"`):                      `[{"n":"д"},{"n":"2"}]`,
+		fileChannel(``, `,"batch":1,"charset":"latin1"`):                  `[{"n":"2"}]`,
+		fileChannel(``, `,"batch":1,"min_records":5,"charset":"latin1"`):  "invalid: ",
 		fileChannel(`"body":"json",`, ``):                                 "invalid: ",
 		fileChannel(`"max_body":"3B",`, ``):                               "the limit is 3",
 		strings.Replace(fileChannel(``, ``), `"*.csv"`, `"ORD-*.csv"`, 1): "does not pick up this file",

@@ -60,7 +60,8 @@ func TestReplayRepeatsRequest(t *testing.T) {
 		"SOAP":      {`,"body":"soap"`, fmt.Sprintf(envelope, "<Tenant>7</Tenant>"), []string{"Content-Type", "text/xml; charset=utf-8", "SOAPAction", "order"}},
 		"SOAP token": {
 			`,"body":"soap","security":["partner"],"soap":{"username_token":"text"}`,
-			fmt.Sprintf(envelope, token), []string{"Content-Type", "text/xml; charset=utf-8"},
+			fmt.Sprintf(envelope, token),
+			[]string{"Content-Type", "text/xml; charset=utf-8"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
