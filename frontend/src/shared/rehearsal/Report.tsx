@@ -56,7 +56,7 @@ function Differences({ of }: { of: [Difference, ...Difference[]] }): ReactNode {
   const [{ source, target }] = of
   return (
     <table className="diff">
-      <caption>{source} → {target || t('rehearsal.response')}</caption>
+      <caption>{[source, target || (of.some((one) => one.field) && t('rehearsal.response'))].filter(Boolean).join(' → ')}</caption>
       <thead>
         <tr><th>{t('rehearsal.column.field')}</th><th>{t('rehearsal.column.difference')}</th><th>{t('rehearsal.column.before')}</th><th>{t('rehearsal.column.after')}</th></tr>
       </thead>
