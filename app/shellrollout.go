@@ -24,7 +24,9 @@ func (s *shell) announceRollout(req *http.Request) (any, error) {
 // or else the first one.
 func blockingTarget(rollout Rollout) RolloutTarget {
 	for _, blocks := range []func(RolloutTarget) bool{
-		func(t RolloutTarget) bool { return t.State == "failed" || t.State == "unverified" || t.State == "stopped" },
+		func(t RolloutTarget) bool {
+			return t.State == "failed" || t.State == "unverified" || t.State == "stopped"
+		},
 		func(t RolloutTarget) bool { return t.Detail != "" },
 		func(RolloutTarget) bool { return true },
 	} {
