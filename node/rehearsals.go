@@ -22,6 +22,7 @@ func (n *Node) newRehearsals() *rehearsal.Manager {
 		AcceptsWork: n.startsWork,
 		Busy:        func() bool { return n.balancer.InFlight()+n.running() > 0 },
 		Mask:        n.book.Secrets().Mask,
+		Redact:      func(source, field string, value []byte) []byte { return n.messages.RedactField(source, field, value) },
 		Audit:       func(e odb.AuditEntry) { n.audit.Add(e) },
 		Now:         n.clock.Now,
 	})

@@ -19,6 +19,7 @@ const (
 	ReasonSecret        = "secret"         // the code needs the value of a secret
 	ReasonOperation     = "operation"      // the code needs an operation that a rehearsal cannot provide
 	ReasonResponse      = "response"       // a target needs the response to a write
+	ReasonOnlyRead      = "only_read"      // no sample reached a write, possibly because each is now a duplicate
 	ReasonFailsAlready  = "fails_already"  // the current and the proposed version both fail
 	ReasonSetting       = "setting"        // the change alters something that samples cannot show
 	ReasonTimeLimit     = "time_limit"     // the rehearsal ran out of time

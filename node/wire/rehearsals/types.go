@@ -92,7 +92,7 @@ type Difference struct {
 	Example Example `json:"example"`
 }
 
-// Example shows a [Difference] in one sample. A long value is replaced by its beginning, as text.
+// Example shows a [Difference] in one sample. A long value is replaced by an excerpt, as text.
 type Example struct {
 	Sample string          `json:"sample" jsonschema:"a correlation ID or a file name"`
 	Line   int             `json:"line,omitempty" jsonschema:"of the record"`

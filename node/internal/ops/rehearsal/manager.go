@@ -32,6 +32,7 @@ type Config struct {
 	AcceptsWork func() bool                                     // false while the node drains or is out of rotation
 	Busy        func() bool                                     // whether the node is handling production work
 	Mask        func(text string) string                        // hides the values of secrets
+	Redact      func(source, field string, value []byte) []byte // applies the message log's rule to JSON
 	Audit       func(odb.AuditEntry)
 	Now         func() time.Time
 }

@@ -2,7 +2,6 @@ package rehearsal
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 
 	"signalbox.internal/node/internal/runtime/trial"
@@ -27,6 +26,7 @@ type progress struct {
 	Listed         bool   `json:"listed"` // Total is known
 	Total          int    `json:"total"`
 	UpToFirstWrite int    `json:"up_to_first_write"`
+	OnlyRead       int    `json:"only_read"`       // equal samples; see [trial.Result]
 	Empty          string `json:"empty,omitempty"` // the reason if it has no samples
 }
 
@@ -66,6 +66,9 @@ func (p *part) record(index int, sample string, r trial.Result, mask func(string
 		if r.UpToFirstWrite {
 			s.UpToFirstWrite++
 		}
+		if r.OnlyRead {
+			s.OnlyRead++
+		}
 	case trial.Different:
 		s.Different++
 	case trial.Rejected:
@@ -80,22 +83,10 @@ func (p *part) record(index int, sample string, r trial.Result, mask func(string
 	}
 	p.Incomplete = p.Incomplete || r.Reason == rehearsals.ReasonTimeLimit
 	for _, d := range r.Differences {
-		example := rehearsals.Example{Sample: name(sample), Line: d.Line, Before: exampleValue(d.Before, mask), After: exampleValue(d.After, mask)}
+		example := rehearsals.Example{Sample: name(sample), Line: d.Line}
+		example.Before, example.After = exampleValues(d.Before, d.After, mask)
 		p.Differences.add(rehearsals.Difference{Source: s.Name, Target: name(d.Target), Field: name(d.Field), Kind: d.Kind, Count: 1, Example: example})
 	}
-}
-
-// exampleValue returns a value without secrets. A long one becomes its beginning, as text.
-func exampleValue(value json.RawMessage, mask func(string) string) json.RawMessage {
-	if value == nil {
-		return nil
-	}
-	text := mask(string(value))
-	if len(text) <= maxValue && json.Valid([]byte(text)) {
-		return json.RawMessage(text)
-	}
-	quoted, _ := json.Marshal(textlimit.Bytes(text, maxValue)) //nolint:errcheck // a string always encodes
-	return quoted
 }
 
 // skip counts the remaining samples of a source as not rehearsed.

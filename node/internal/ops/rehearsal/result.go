@@ -33,6 +33,9 @@ func combine(h *header, parts []part) rehearsals.Rehearsal {
 		if !running && all.Total == 0 && all.Empty != "" {
 			omitted.add(rehearsals.Omission{Source: s.Name, Reason: all.Empty})
 		}
+		if !running && all.Total > 0 && all.OnlyRead == all.Total {
+			omitted.add(rehearsals.Omission{Source: s.Name, Reason: rehearsals.ReasonOnlyRead})
+		}
 	}
 	found.sort()
 	out.Differences, out.Omitted, out.Omissions = found.Groups, out.Omitted+found.Omitted, omitted
@@ -55,6 +58,7 @@ func combineSource(parts []part, index int) (all progress) {
 		addCounts(&all.Counts, s.Counts)
 		all.Total += s.Total
 		all.UpToFirstWrite += s.UpToFirstWrite
+		all.OnlyRead += s.OnlyRead
 		all.Empty = cmp.Or(all.Empty, s.Empty)
 	}
 	return all
@@ -66,7 +70,7 @@ func verdictOf(r rehearsals.Rehearsal) string {
 		return rehearsals.VerdictDifferent
 	case r.Equal == 0:
 		return rehearsals.VerdictNotRehearsed
-	case r.NotRehearsed > 0 || len(r.Omissions) > 0:
+	case r.NotRehearsed+r.UpToFirstWrite > 0 || len(r.Omissions) > 0:
 		return rehearsals.VerdictPartial
 	}
 	return rehearsals.VerdictEqual

@@ -69,6 +69,38 @@ func TestResultIsLimited(t *testing.T) {
 	}
 }
 
+func TestEqualSamplesCanBePartial(t *testing.T) {
+	t.Parallel()
+	whole, stopped, read := trial.Result{Outcome: trial.Equal}, trial.Result{Outcome: trial.Equal, UpToFirstWrite: true}, trial.Result{Outcome: trial.Equal, OnlyRead: true}
+	for name, c := range map[string]struct {
+		results []trial.Result
+		want    string
+	}{
+		"stopped at a write": {[]trial.Result{whole, stopped}, rehearsals.VerdictPartial},
+		"all only read":      {[]trial.Result{read, read}, rehearsals.VerdictPartial},
+		"one only read":      {[]trial.Result{whole, read}, rehearsals.VerdictEqual},
+	} {
+		h := oneChannel()
+		p := newPart(h.Scope.Sources)
+		p.Done, p.Sources[0].Total = true, len(c.results)
+		for _, r := range c.results {
+			p.record(0, "cid", r, maskKey)
+		}
+		if got := combine(h, []part{p}); got.Verdict != c.want {
+			t.Errorf("%s: got %+v; want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestExcerptShowsTheDifference(t *testing.T) {
+	t.Parallel()
+	common := strings.Repeat("ż", 2*maxValue) + "x"
+	before, after := exampleValues([]byte(`"`+common+`a"`), []byte(`"`+common+`b"`), maskKey)
+	if want := `"…` + strings.Repeat("ż", excerptLead/2) + "x"; string(before) != want+`a"` || string(after) != want+`b"` {
+		t.Errorf("got %s and %s", before, after)
+	}
+}
+
 func TestLoopingSourceLeavesTimeForOthers(t *testing.T) {
 	t.Parallel()
 	const each, looping = 100, 0

@@ -182,11 +182,13 @@ func (w *worker) compareNext(ctx context.Context, b *backlog, allowance time.Dur
 	limited, cancel := context.WithTimeout(ctx, allowance)
 	defer cancel()
 	sample, start := b.samples[0], time.Now()
-	result := w.compare(limited, w.order.Header.Scope.Sources[b.index], sample)
+	from := w.order.Header.Scope.Sources[b.index]
+	result := w.compare(limited, from, sample)
 	took := time.Since(start)
 	if err := w.check(ctx); err != nil {
 		return err
 	}
+	w.redact(from.Name, result.Differences)
 	dropped := b.advance(result.Outcome, took)
 	w.entry.update(func(p *part) {
 		p.record(b.index, sample.ID, result, w.cfg.Mask)
@@ -198,6 +200,18 @@ func (w *worker) compareNext(ctx context.Context, b *backlog, allowance time.Dur
 		backoff.Sleep(ctx, min(yieldFactor*took, maxYield))
 	}
 	return nil
+}
+
+// redact applies a source's content rule to the values of differences. They can come from reads, which no sample has.
+func (w *worker) redact(source string, list []trial.Difference) {
+	for i, d := range list {
+		if d.Before != nil {
+			list[i].Before = w.cfg.Redact(source, d.Field, d.Before)
+		}
+		if d.After != nil {
+			list[i].After = w.cfg.Redact(source, d.Field, d.After)
+		}
+	}
 }
 
 func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) trial.Result {
@@ -217,7 +231,7 @@ func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) t
 	case before == nil || after == nil:
 		return trial.Result{Reason: rehearsals.ReasonUnreadable}
 	}
-	result := w.trial.Compare(ctx, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
+	result := w.trial.Compare(ctx, sample.Time, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
 		if proposed {
 			return w.cfg.Samples.Replay(ctx, sample, after, services, run)
 		}

@@ -39,6 +39,7 @@ func (f *findings) compareResults(before, after *execution) {
 	if before.isJob && len(before.integrations) > 0 && records == 0 {
 		f.omit(rehearsals.ReasonJob, before.service)
 	}
+	f.onlyRead = !before.isSafe && before.hasRead && !before.hasWritten() && !after.hasWritten()
 	// The response of an integration only counts its records, so it would repeat their differences.
 	withResponses := f.count == 0
 	for i := range max(len(before.calls), len(after.calls)) {

@@ -76,7 +76,7 @@ func TestRehearseIntegration(t *testing.T) {
 			if name == "rounding" {
 				input = orders(1100) // more than a preview reads
 			}
-			wantResult(t, h.Compare(t.Context(), message(t.Context(), "orders.run", input)), c.want)
+			wantResult(t, h.Compare(t.Context(), received, message(t.Context(), "orders.run", input)), c.want)
 			r.wantSent()
 		})
 	}
@@ -113,7 +113,7 @@ targets:
 		{"topic: created", "topic: new", `different; response event; line 1 changed event topic "created" > "new"`},
 	} {
 		h := r.rehearse(r.change(integration(t, model, c.old, c.replacement)))
-		wantResult(t, h.Compare(t.Context(), message(t.Context(), "orders.run", orders(3))), c.want)
+		wantResult(t, h.Compare(t.Context(), received, message(t.Context(), "orders.run", orders(3))), c.want)
 	}
 	r.wantSent()
 }

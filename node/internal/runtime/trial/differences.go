@@ -28,6 +28,7 @@ type findings struct {
 	omission       omission
 	err            error
 	upToFirstWrite bool
+	onlyRead       bool
 }
 
 // place is the position of a value in the results.
@@ -91,7 +92,7 @@ func (f *findings) mask(current, proposed *findings) {
 }
 
 func (f *findings) result() Result {
-	r := Result{Reason: f.omission.reason, Detail: f.omission.detail, Err: f.err, Differences: f.list, UpToFirstWrite: f.upToFirstWrite}
+	r := Result{Reason: f.omission.reason, Detail: f.omission.detail, Err: f.err, Differences: f.list, UpToFirstWrite: f.upToFirstWrite, OnlyRead: f.onlyRead}
 	switch {
 	case slices.ContainsFunc(f.list, func(d Difference) bool { return d.Kind == rehearsals.NowRejected }):
 		r.Outcome = Rejected

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -26,12 +27,15 @@ type omission struct{ reason, detail string }
 
 // execution is what one version has done with a sample.
 type execution struct {
-	now time.Time
+	now      time.Time
+	received time.Time // of the sample
 
 	values *engine.Repeatable
 
 	service      string
 	isJob        bool
+	isSafe       bool // a GET or HEAD request
+	hasRead      bool
 	calls        []*observedCall
 	integrations []*integrationRun
 	size         int // bytes of the results
@@ -78,6 +82,12 @@ func (e *execution) startCall(cancel context.CancelFunc) *observedCall {
 	o := &observedCall{execution: e, cancel: cancel}
 	e.calls = append(e.calls, o)
 	return o
+}
+
+// hasWritten reports whether a call has reached a write, or a record has reached a target.
+func (e *execution) hasWritten() bool {
+	return slices.ContainsFunc(e.calls, func(o *observedCall) bool { return o.stopped }) ||
+		slices.ContainsFunc(e.integrations, func(r *integrationRun) bool { return len(r.Records) > 0 })
 }
 
 // end denies further operations, and reports whether the call was stopped before.

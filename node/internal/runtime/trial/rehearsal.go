@@ -40,6 +40,12 @@ type Change struct {
 // It can be called several times for each version, and must build new calls each time.
 type Replay func(proposed bool, services *service.Registry, run func(ctx context.Context, c *service.Call, invalid error)) error
 
+// replayed is a sample that is being compared.
+type replayed struct {
+	replay   Replay
+	received time.Time
+}
+
 // Rehearsal runs samples through both versions of a change, without effects. It compares one sample
 // at a time, so concurrent calls wait.
 type Rehearsal struct {
@@ -93,13 +99,13 @@ func (h *Rehearsal) Reads() []string {
 }
 
 // Compare runs one sample through both versions. If ctx ends first, the reason is time_limit or canceled.
-func (h *Rehearsal) Compare(ctx context.Context, replay Replay) Result {
+func (h *Rehearsal) Compare(ctx context.Context, received time.Time, replay Replay) Result {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.responses.startSample()
 	limited, cancel := context.WithTimeout(ctx, maxSampleTime)
 	defer cancel()
-	result := h.compare(limited, replay)
+	result := h.compare(limited, replayed{replay, received})
 	switch err := limited.Err(); {
 	case errors.Is(err, context.DeadlineExceeded):
 		return Result{Reason: rehearsals.ReasonTimeLimit}
@@ -112,7 +118,7 @@ func (h *Rehearsal) Compare(ctx context.Context, replay Replay) Result {
 // CompareJob compares one run of a job that is due now, with each version's service and payload.
 func (h *Rehearsal) CompareJob(ctx context.Context, name string, before, after *odb.JobSpec) Result {
 	id := rand.Text()
-	return h.Compare(ctx, func(proposed bool, _ *service.Registry, run func(context.Context, *service.Call, error)) error {
+	return h.Compare(ctx, h.now, func(proposed bool, _ *service.Registry, run func(context.Context, *service.Call, error)) error {
 		spec := before
 		if proposed {
 			spec = after
@@ -127,16 +133,16 @@ func (h *Rehearsal) CompareJob(ctx context.Context, name string, before, after *
 
 // compare uses the VMs of the previous sample, because starting one takes longer than most calls. A difference in
 // a field that has not differed before must also appear in new VMs, and must not be a matter of chance.
-func (h *Rehearsal) compare(ctx context.Context, replay Replay) Result {
+func (h *Rehearsal) compare(ctx context.Context, s replayed) Result {
 	seed := rand.Text()
-	before, after := h.runBoth(ctx, replay, seed)
+	before, after := h.runBoth(ctx, s, seed)
 	found := compareExecutions(before, after)
 	isNew := func(d Difference) bool { return !h.confirmed[confirmation{before.service, keyOf(d)}] }
 	if !slices.ContainsFunc(found.list, isNew) || after.timedOut { // repeating a loop would only double its time
 		return found.result()
 	}
 	h.resetVMs()
-	before, after = h.runBoth(ctx, replay, seed)
+	before, after = h.runBoth(ctx, s, seed)
 	if found = compareExecutions(before, after); len(found.list) == 0 {
 		return found.result()
 	}
@@ -144,7 +150,7 @@ func (h *Rehearsal) compare(ctx context.Context, replay Replay) Result {
 		seed = rand.Text()
 	}
 	h.resetVMs()
-	beforeAgain, afterAgain := h.runBoth(ctx, replay, seed)
+	beforeAgain, afterAgain := h.runBoth(ctx, s, seed)
 	found.mask(compareExecutions(before, beforeAgain), compareExecutions(after, afterAgain))
 	for _, d := range found.list {
 		if len(h.confirmed) < maxConfirmed {
@@ -155,12 +161,12 @@ func (h *Rehearsal) compare(ctx context.Context, replay Replay) Result {
 }
 
 // runBoth skips the proposed version if there is nothing to compare it with.
-func (h *Rehearsal) runBoth(ctx context.Context, replay Replay, seed string) (before, after *execution) {
-	before = h.current.execute(ctx, replay, h.now, seed)
+func (h *Rehearsal) runBoth(ctx context.Context, s replayed, seed string) (before, after *execution) {
+	before = h.current.execute(ctx, s, h.now, seed)
 	if before.omission.reason != "" {
 		return before, before
 	}
-	return before, h.proposed.execute(ctx, replay, h.now, seed)
+	return before, h.proposed.execute(ctx, s, h.now, seed)
 }
 
 func (h *Rehearsal) resetVMs() {

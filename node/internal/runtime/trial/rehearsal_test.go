@@ -78,7 +78,7 @@ func TestRehearseServices(t *testing.T) {
 	h := r.rehearse(change)
 	for name, c := range serviceCases {
 		t.Run(name, func(t *testing.T) {
-			wantResult(t, h.Compare(t.Context(), message(t.Context(), name, `{"id": 7}`)), c.want)
+			wantResult(t, h.Compare(t.Context(), received, message(t.Context(), name, `{"id": 7}`)), c.want)
 			r.wantSent(c.sent...)
 		})
 	}
@@ -94,13 +94,29 @@ func TestRehearsalLimitsReads(t *testing.T) {
 	change := r.change(code)
 	h := r.rehearse(change)
 	for _, c := range [][2]string{{"/a", "equal"}, {"/status/429", "not rehearsed; read_failed api"}, {"/b", "not rehearsed; read_failed api"}, {"/a", "equal"}} {
-		wantResult(t, h.Compare(t.Context(), message(t.Context(), "get", `"`+c[0]+`"`)), c[1])
+		wantResult(t, h.Compare(t.Context(), received, message(t.Context(), "get", `"`+c[0]+`"`)), c[1])
 	}
 	r.wantSent("http.request GET /a", "http.request GET /status/429")
 
 	change.WithoutReads = true
-	wantResult(t, r.rehearse(change).Compare(t.Context(), message(t.Context(), "get", `"/a"`)), "not rehearsed; reads_off api")
+	wantResult(t, r.rehearse(change).Compare(t.Context(), received, message(t.Context(), "get", `"/a"`)), "not rehearsed; reads_off api")
 	r.wantSent()
+}
+
+func TestRehearsalNoticesPossibleDuplicates(t *testing.T) {
+	t.Parallel()
+	code := script(map[string]string{
+		"skips":  `if (api.get("/seen").status === 200) return "duplicate"; api.post("/o", {json: o})`,
+		"writes": `api.get("/seen"); api.post("/o", {json: o})`,
+		"pure":   `return o`,
+	})
+	r := newRig(t, code)
+	h := r.rehearse(r.change(code))
+	for name, want := range map[string]bool{"skips": true, "writes": false, "pure": false} {
+		if got := h.Compare(t.Context(), received, message(t.Context(), name, "1")); got.Outcome != trial.Equal || got.OnlyRead != want {
+			t.Errorf("%s: got %+v; want it equal, with OnlyRead=%t", name, got, want)
+		}
+	}
 }
 
 func TestRehearsalIsolatesSamples(t *testing.T) {
@@ -109,16 +125,16 @@ func TestRehearsalIsolatesSamples(t *testing.T) {
 	proposed := script(map[string]string{"count": `while (o === "loop") {} return ++calls`})
 	change := r.change(proposed)
 	h := r.rehearse(change)
-	wantResult(t, h.Compare(t.Context(), message(t.Context(), "count", "1")), "equal")
+	wantResult(t, h.Compare(t.Context(), received, message(t.Context(), "count", "1")), "equal")
 
 	ctx, cancel := context.WithCancel(t.Context())
-	wantResult(t, h.Compare(ctx, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
+	wantResult(t, h.Compare(ctx, received, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
 		if proposed {
 			go cancel()
 		}
 		return message(t.Context(), "count", `"loop"`)(proposed, services, run)
 	}), "not rehearsed; canceled")
-	wantResult(t, h.Compare(t.Context(), message(t.Context(), "count", "1")), "equal") // although the counters now differ
+	wantResult(t, h.Compare(t.Context(), received, message(t.Context(), "count", "1")), "equal") // although the counters now differ
 
 	if got := must(r.live.Invoke(t.Context(), &service.Call{Service: "count"}))(t); string(got) != "1" {
 		t.Errorf("production has counted %s calls; want 1", got)
@@ -138,9 +154,9 @@ func TestRehearseRejectsBadChanges(t *testing.T) {
 	}
 	python := deploy.Source{Name: "shop", Files: map[string][]byte{"main.py": []byte("raise SystemExit")}}
 	h := r.rehearse(r.change(python))
-	wantResult(t, h.Compare(t.Context(), message(t.Context(), "one", "1")), "not rehearsed; language one")
+	wantResult(t, h.Compare(t.Context(), received, message(t.Context(), "one", "1")), "not rehearsed; language one")
 	lost := errors.New("the file is gone")
-	result := h.Compare(t.Context(), func(bool, *service.Registry, func(context.Context, *service.Call, error)) error { return lost })
+	result := h.Compare(t.Context(), received, func(bool, *service.Registry, func(context.Context, *service.Call, error)) error { return lost })
 	if result.Outcome != trial.NotRehearsed || !errors.Is(result.Err, lost) {
 		t.Errorf("got %+v; want the error of the replay", result)
 	}

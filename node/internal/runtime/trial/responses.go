@@ -98,6 +98,7 @@ func (s *responses) in(snap *odb.Snapshot) interceptor {
 		case s.change.WithoutReads:
 			return nil, o.skip(rehearsals.ReasonReadsOff, cmp.Or(on.Connection, r.operation))
 		}
+		o.execution.hasRead = true
 		start := time.Now()
 		found := s.responseTo(ctx, r, on.Connection)
 		o.waited += time.Since(start)

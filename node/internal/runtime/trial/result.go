@@ -18,6 +18,9 @@ type Result struct {
 	Outcome Outcome
 	// UpToFirstWrite is set if a version was stopped at a write, so the rest of its code did not run.
 	UpToFirstWrite bool
+	// OnlyRead is set if both versions read data and wrote nothing, although the sample may have been meant to write.
+	// Reads see the current state, so the code may have taken the sample for a duplicate.
+	OnlyRead bool
 	// Reason is one of the reasons in package rehearsals. NotRehearsed always has one. Different and Rejected
 	// have one if a part of the sample could not be compared. Equal has none.
 	Reason string

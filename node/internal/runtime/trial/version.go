@@ -50,13 +50,14 @@ func unavailable(name, language string) omission {
 }
 
 // execute runs all calls of a sample, until one fails or cannot be rehearsed.
-func (v *version) execute(ctx context.Context, replay Replay, now time.Time, seed string) *execution {
-	e := &execution{now: now, values: engine.NewRepeatable(now, seed)}
-	err := replay(v.proposed, v.services.Registry, func(callCtx context.Context, c *service.Call, invalid error) {
+func (v *version) execute(ctx context.Context, s replayed, now time.Time, seed string) *execution {
+	e := &execution{now: now, received: s.received, values: engine.NewRepeatable(now, seed)}
+	err := s.replay(v.proposed, v.services.Registry, func(callCtx context.Context, c *service.Call, invalid error) {
 		if e.omission.reason != "" || e.failure != nil {
 			return
 		}
 		e.service, e.isJob = c.Service, c.Job != nil
+		e.isSafe = c.HTTP != nil && (c.HTTP.Method == http.MethodGet || c.HTTP.Method == http.MethodHead)
 		switch info, defined := v.services.Get(c.Service); {
 		case defined && info.Engine != engine.TypeScript:
 			e.omission = unavailable(c.Service, info.Engine)

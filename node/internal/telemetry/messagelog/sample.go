@@ -66,19 +66,26 @@ func (s *Sample) contextSize() int64 {
 	return int64(size)
 }
 
-// withoutCredentials returns a copy of s without the headers and query parameters that may hold a credential.
+// withoutCredentials returns a copy of s without the values that may be credentials. Such a header retains its name,
+// so that code that reads it takes the same path. A query parameter is part of the input, so it leaves only a stub.
 func (s *Sample) withoutCredentials() *Sample {
 	clean := *s
 	if s.Request != nil {
 		r := *s.Request
+		if slices.ContainsFunc(strings.Split(r.Query, "&"), isCredentialParameter) {
+			return s.stub(rehearsals.ReasonRedacted)
+		}
 		r.Header = maps.Clone(r.Header)
-		maps.DeleteFunc(r.Header, isCredentialHeader)
-		r.Query = strings.Join(slices.DeleteFunc(strings.Split(r.Query, "&"), isCredentialParameter), "&")
+		for name := range r.Header {
+			if isCredentialHeader(name, nil) {
+				r.Header[name] = []string{redactedText}
+			}
+		}
 		clean.Request = &r
 	}
 	if bytes.Contains(s.Meta, []byte(`"headers"`)) {
 		meta := s.Metadata()
-		deleteCredentialHeaders(meta)
+		hideCredentialHeaders(meta)
 		clean.Meta, _ = json.Marshal(meta) // it was decoded from JSON
 	}
 	return &clean
@@ -90,14 +97,18 @@ func isCredentialParameter(pair string) bool {
 	return err != nil || isCredentialHeader(name, nil)
 }
 
-// deleteCredentialHeaders removes credentials from the headers of a broker's message.
-func deleteCredentialHeaders(meta map[string]any) {
+// hideCredentialHeaders replaces the credentials in the headers of a broker's message.
+func hideCredentialHeaders(meta map[string]any) {
 	for key, value := range meta {
 		nested, _ := value.(map[string]any)
-		if key == "headers" {
-			maps.DeleteFunc(nested, func(name string, _ any) bool { return isCredentialHeader(name, nil) })
-		} else {
-			deleteCredentialHeaders(nested)
+		if key != "headers" {
+			hideCredentialHeaders(nested)
+			continue
+		}
+		for name := range nested {
+			if isCredentialHeader(name, nil) {
+				nested[name] = redactedText
+			}
 		}
 	}
 }
@@ -170,4 +181,14 @@ func (l *Log) HidesBody(channelID string, body []byte) bool {
 		}
 	}
 	return true
+}
+
+// RedactField returns the JSON value of a field as the rule of a channel or job permits to show it.
+func (l *Log) RedactField(source, path string, value []byte) []byte {
+	if rule := l.ContentRule(source); !rule.Hidden && !containsWord(path, rule.Redact) {
+		if shown, _ := redacted(value, rule.Redact); shown != nil {
+			return shown
+		}
+	}
+	return []byte(`"` + redactedText + `"`)
 }

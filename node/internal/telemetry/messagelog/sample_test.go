@@ -230,7 +230,8 @@ func TestSamplesAreScreened(t *testing.T) {
 		"metadata":         {Sample{Meta: []byte(`{"amqp":{"headers":{"iban":"DE-123"}}}`)}, "redacted"},
 		"large body":       {Sample{Body: []byte(`"` + strings.Repeat(private, 12_000) + `"`)}, "too_large"},
 		"large context":    {request(SampleRequest{Query: strings.Repeat(private, 12_000)}), "too_large"},
-		"credentials":      {request(SampleRequest{Query: "api_key=DE-123&a=1", Header: http.Header{"Cookie": {private}}}), ""},
+		"credentials":      {request(SampleRequest{Query: "a=1", Header: http.Header{"Cookie": {private}}}), ""},
+		"token in query":   {request(SampleRequest{Query: "page_token=DE-123&a=1"}), "redacted"},
 		"broker's token":   {Sample{Meta: []byte(`{"kafka":{"headers":{"Authorization":"DE-123"}}}`)}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -251,6 +252,36 @@ func TestSamplesAreScreened(t *testing.T) {
 				r.flushSamples(true)
 			}
 		})
+	}
+}
+
+func TestSampleRetainsTheNamesOfCredentialHeaders(t *testing.T) {
+	t.Parallel()
+	s := &Sample{Request: &SampleRequest{Header: http.Header{"X-Session-Id": {"1"}}}, Meta: []byte(`{"kafka":{"headers":{"token":"2"}}}`)}
+	got := s.withoutCredentials()
+	if got.Request.Header.Get("X-Session-Id") != redactedText || string(got.Meta) != `{"kafka":{"headers":{"token":"…"}}}` {
+		t.Errorf("got %v and %s; want both names without their values", got.Request.Header, got.Meta)
+	}
+}
+
+func TestRedactField(t *testing.T) {
+	t.Parallel()
+	r := newSampleRig(t, 5)
+	r.monitoring = `"redact":["iban"]`
+	r.apply()
+	for _, c := range [][3]string{
+		{"price", `2.50`, `2.50`},
+		{"json.accounts[].IBAN", `"DE-123"`, `"…"`},
+		{"", `{"a":1,"iban":"DE-123"}`, `{"a":1}`},
+	} {
+		if got := r.RedactField("orders", c[0], []byte(c[1])); string(got) != c[2] {
+			t.Errorf("%s: got %s; want %s", c[0], got, c[2])
+		}
+	}
+	r.monitoring = `"content":"none"`
+	r.apply()
+	if got := r.RedactField("orders", "price", []byte("1")); string(got) != `"…"` {
+		t.Errorf("got %s without content", got)
 	}
 }
 
