@@ -6724,7 +6724,7 @@ export interface Difference {
   example: Example;
 }
 
-/** Example shows a [Difference] in one sample. A long value is replaced by its beginning, as text. */
+/** Example shows a [Difference] in one sample. A long value is replaced by an excerpt, as text. */
 export interface Example {
   /** a correlation ID or a file name */
   sample: string;
