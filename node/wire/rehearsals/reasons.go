@@ -20,6 +20,7 @@ const (
 	ReasonOperation     = "operation"      // the code needs an operation that a rehearsal cannot provide
 	ReasonResponse      = "response"       // a target needs the response to a write
 	ReasonOnlyRead      = "only_read"      // no sample reached a write, possibly because each is now a duplicate
+	ReasonRandom        = "random"         // a field differs in each run, so it cannot be compared
 	ReasonFailsAlready  = "fails_already"  // the current and the proposed version both fail
 	ReasonSetting       = "setting"        // the change alters something that samples cannot show
 	ReasonTimeLimit     = "time_limit"     // the rehearsal ran out of time

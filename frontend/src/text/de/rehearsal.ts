@@ -62,6 +62,7 @@ export const rehearsal = {
   'rehearsal.reason.only_read': 'Jede Nachricht hat nur Daten gelesen. Falls der Code bereits verarbeitete Nachrichten überspringt, wurden seine Schreibzugriffe nicht verglichen. Testen Sie die Änderung auf einem Testcluster.',
   'rehearsal.reason.operation': 'Der Code verwendet eine Operation, die ein Vergleichslauf nicht bereitstellen kann. Testen Sie die Änderung auf einem Testcluster.',
   'rehearsal.reason.outdated': 'Die Konfiguration wurde während des Vergleichslaufs geändert. Wiederholen Sie ihn.',
+  'rehearsal.reason.random': 'Ein Feld ist bei jedem Lauf anders, etwa wegen eines Zufallswerts, und lässt sich daher nicht vergleichen. Prüfen Sie den Code, der es setzt.',
   'rehearsal.reason.read_failed': 'Ein Lesezugriff ist beim Partner fehlgeschlagen oder wurde gedrosselt. Testen Sie die Verbindung und wiederholen Sie den Vergleichslauf.',
   'rehearsal.reason.reads_off': 'Diese Nachrichten benötigen Daten eines Partners. Ihr Vergleichslauf sendet echte Abfragen und GET-Anfragen an die Partner dieses Clusters.',
   'rehearsal.reason.redacted': 'Diese Nachrichten können ein geschwärztes Feld oder ein Geheimnis enthalten, daher ist ihr Inhalt nicht verfügbar. Testen Sie solche Nachrichten auf einem Testcluster.',

@@ -61,6 +61,7 @@ export const rehearsal = {
   'rehearsal.reason.only_read': 'Every message only read data. If the code skips messages that it has already processed, its writes were not compared. Try the change on a test cluster.',
   'rehearsal.reason.operation': 'The code uses an operation that a rehearsal cannot provide. Try the change on a test cluster.',
   'rehearsal.reason.outdated': 'The configuration changed during the rehearsal. Rehearse again.',
+  'rehearsal.reason.random': 'A field differs in each run, for example because it has a random value, so it cannot be compared. Check the code that sets it.',
   'rehearsal.reason.read_failed': 'A partner failed or throttled a read. Test the connection and rehearse again.',
   'rehearsal.reason.reads_off': 'These messages need data from a partner. Rehearsing them sends real queries and GET requests to the partners of this cluster.',
   'rehearsal.reason.redacted': 'These messages may contain a redacted field or a secret, so their content is not available. Try such messages on a test cluster.',

@@ -62,6 +62,7 @@ func explain(reason string) (cause, advice string) {
 		rehearsals.ReasonOperation:     {"The code needs an operation that a rehearsal does not provide", onTestCluster},
 		rehearsals.ReasonResponse:      {"A target needs the response to a write, which a rehearsal does not send", onTestCluster},
 		rehearsals.ReasonOnlyRead:      {"Every sample only read data, so if the code skips messages that it has already processed, its writes were not compared", onTestCluster},
+		rehearsals.ReasonRandom:        {"A field differs in each run, for example because the change draws other random values", reviewAdvice},
 		rehearsals.ReasonFailsAlready:  {"The sample fails in both the current and the proposed version", "Check whether the data that it looks up still exists."},
 		rehearsals.ReasonSetting:       {"The change alters further settings, and samples cannot show the effect", reviewAdvice},
 		rehearsals.ReasonTimeLimit:     {"The time limit was reached", "Check the code for endless loops and slow reads, or retain fewer samples."},

@@ -77,15 +77,16 @@ func (f *findings) omit(reason, detail string) {
 	}
 }
 
-// mask removes the changed values that also vary between two runs of each version.
+// mask removes the changed values that also vary between two runs of each version. A random part can hide a real
+// difference in the same value, so the sample is then not equal either.
 func (f *findings) mask(current, proposed *findings) {
 	if len(f.list) >= maxDifferences {
 		return // an unlisted difference may be real
 	}
 	f.list = slices.DeleteFunc(f.list, func(d Difference) bool {
 		varies := d.Kind == rehearsals.Changed && current.seen[keyOf(d)] && proposed.seen[keyOf(d)]
-		if varies && max(len(d.Before), len(d.After)) > maxMasked {
-			f.omit(rehearsals.ReasonOperation, "a text or file that differs in each run")
+		if varies {
+			f.omit(rehearsals.ReasonRandom, d.Field)
 		}
 		return varies
 	})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"net/http"
 	"regexp"
 	"strings"
 
@@ -50,10 +51,24 @@ func rehearsalOperations(snap *odb.Snapshot, reads *responses) map[string]servic
 			if !o.isRunning() {
 				return nil, errStopped
 			}
+			if err := checkConnection(reads.change.Before, snap, args); err != nil {
+				return nil, err
+			}
 			return run(ctx, o, request{c, name, args})
 		}
 	}
 	return all
+}
+
+// checkConnection fails an operation on an active connection that the version with snap lacks.
+func checkConnection(active, snap *odb.Snapshot, args json.RawMessage) error {
+	var on struct{ Connection string }
+	_ = json.Unmarshal(args, &on) // the operation rejects invalid arguments
+	_, isActive := active.Get(kindOutgoing, on.Connection)
+	if _, defined := snap.Get(kindOutgoing, on.Connection); isActive && !defined {
+		return service.Errorf(http.StatusInternalServerError, service.CodeNoOut, "outgoing connection %q not found", on.Connection)
+	}
+	return nil
 }
 
 // intercepted returns the replacement of an external operation.

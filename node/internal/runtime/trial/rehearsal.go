@@ -23,7 +23,6 @@ const (
 	maxResponses   = 64 << 20        // bytes of the responses for a sample, and of those retained from earlier samples
 	maxDifferences = 200             // of a sample
 	maxConfirmed   = 10_000          // fields that are known to differ
-	maxMasked      = 64              // bytes of a value that may be masked; a longer one can hide a real difference
 )
 
 // Change is what a rehearsal compares.

@@ -28,9 +28,9 @@ var serviceCases = map[string]struct {
 	"status":     {current: `return 1`, proposed: `ctx.respond({status: 201}); return 1`, want: "different; changed response.status 200 > 201"},
 	"variable":   {current: `return {v: ctx.variable("rate")}`, want: "different; changed v 2 > 3"},
 	"chance":     {current: `return [Date.now(), new Date(), Math.random(), uuid(), date.now(), ctx.cid, ctx.remaining()]`, want: "equal"},
-	"shifted":    {current: `return {id: uuid()}`, proposed: `ctx.log.info(uuid()); return {id: uuid()}`, want: "equal"},
+	"shifted":    {current: `return {id: uuid()}`, proposed: `ctx.log.info(uuid()); return {id: uuid()}`, want: "not rehearsed; random id"},
 	"constant":   {current: `return {id: uuid()}`, proposed: `return {id: "x"}`, want: "different; changed id *"},
-	"unmaskable": {current: `return "x".repeat(99) + uuid()`, proposed: `uuid(); return "y".repeat(99) + uuid()`, want: "not rehearsed; operation *"},
+	"prefixed":   {current: `return {id: "x" + uuid()}`, proposed: `return {id: "y" + uuid()}`, want: "different; changed id *"},
 
 	"throws":   {current: `return 1`, proposed: `throw new Error("no price")`, want: `rejected; rejected > "*`},
 	"responds": {current: `return 1`, proposed: `ctx.respond({status: 409}); return 1`, want: `rejected; rejected > "status 409: 1"`},
@@ -117,6 +117,15 @@ func TestRehearsalNoticesPossibleDuplicates(t *testing.T) {
 			t.Errorf("%s: got %+v; want it equal, with OnlyRead=%t", name, got, want)
 		}
 	}
+}
+
+func TestRehearsalRejectsAWriteToADeletedConnection(t *testing.T) {
+	t.Parallel()
+	code := script(map[string]string{"post": `ctx.conn.http("gone").post("/o", {json: o})`})
+	r := newRig(t, code)
+	change := r.change(code)
+	change.Before = r.withDefinitions(change.Before, "{kind: outgoing, name: gone, spec: {url: 'http://gone.example'}}")
+	wantResult(t, r.rehearse(change).Compare(t.Context(), received, message(t.Context(), "post", "1")), "rejected; rejected > *")
 }
 
 func TestRehearsalIsolatesSamples(t *testing.T) {

@@ -87,10 +87,7 @@ func (s *responses) in(snap *odb.Snapshot) interceptor {
 		var on struct{ Connection string }
 		_ = json.Unmarshal(r.args, &on) // the operation rejects invalid arguments
 		_, defined := snap.Get(kindOutgoing, on.Connection)
-		_, active := s.change.Before.Get(kindOutgoing, on.Connection)
 		switch {
-		case active && !defined:
-			return nil, service.Errorf(http.StatusInternalServerError, service.CodeNoOut, "outgoing connection %q not found", on.Connection)
 		case defined && s.isAltered(on.Connection):
 			return nil, o.skip(rehearsals.ReasonConnection, on.Connection)
 		case r.operation == "sql.dialect" || r.operation == "outgoing.describe": // these send nothing
