@@ -28,7 +28,7 @@ const (
 	VerdictEqual        = "equal"         // everything that the change affects was rehearsed, and is equal
 	VerdictPartial      = "partial"       // the rehearsed samples are equal, but something was not rehearsed
 	VerdictDifferent    = "different"     // a sample differs, or is now rejected
-	VerdictNotRehearsed = "not_rehearsed" // no sample was rehearsed
+	VerdictNotRehearsed = "not_rehearsed" // no sample was rehearsed that is known to use the change
 )
 
 // Counts has each sample in exactly one of its fields.

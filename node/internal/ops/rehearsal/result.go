@@ -43,9 +43,9 @@ func combine(h *header, parts []part) rehearsals.Rehearsal {
 	case running:
 		out.State = rehearsals.Running
 	case canceled:
-		out.State, out.Verdict = rehearsals.Canceled, verdictOf(out)
+		out.State, out.Verdict = rehearsals.Canceled, verdictOf(out, h.Scope.Sources)
 	default:
-		out.State, out.Verdict = rehearsals.Finished, verdictOf(out)
+		out.State, out.Verdict = rehearsals.Finished, verdictOf(out, h.Scope.Sources)
 	}
 	return out
 }
@@ -64,14 +64,25 @@ func combineSource(parts []part, index int) (all progress) {
 	return all
 }
 
-func verdictOf(r rehearsals.Rehearsal) string {
+func verdictOf(r rehearsals.Rehearsal, sources []source) string {
 	switch {
 	case r.Different+r.Rejected > 0:
 		return rehearsals.VerdictDifferent
-	case r.Equal == 0:
+	case r.Equal == 0 || missesTheChange(r, sources):
 		return rehearsals.VerdictNotRehearsed
 	case r.NotRehearsed+r.UpToFirstWrite > 0 || len(r.Omissions) > 0:
 		return rehearsals.VerdictPartial
 	}
 	return rehearsals.VerdictEqual
+}
+
+// missesTheChange reports whether some sources certainly use the change, but only others have equal samples.
+func missesTheChange(r rehearsals.Rehearsal, sources []source) (misses bool) {
+	for i, s := range sources {
+		if s.Certain && r.Sources[i].Equal > 0 {
+			return false
+		}
+		misses = misses || s.Certain
+	}
+	return misses
 }

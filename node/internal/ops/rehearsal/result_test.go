@@ -92,6 +92,19 @@ func TestEqualSamplesCanBePartial(t *testing.T) {
 	}
 }
 
+func TestPossibleUserDoesNotReplaceACertainOne(t *testing.T) {
+	t.Parallel()
+	for certain, want := range map[bool]string{true: rehearsals.VerdictNotRehearsed, false: rehearsals.VerdictPartial} {
+		h := &header{Scope: scope{Sources: []source{{Name: "router"}, {Name: "orders", Certain: certain}}}}
+		p := newPart(h.Scope.Sources)
+		p.Done, p.Sources[0].Total, p.Sources[1].Empty = true, 1, rehearsals.ReasonNoSamples
+		p.record(0, "cid", trial.Result{Outcome: trial.Equal}, maskKey)
+		if got := combine(h, []part{p}); got.Verdict != want {
+			t.Errorf("got %+v; want %s", got, want)
+		}
+	}
+}
+
 func TestExcerptShowsTheDifference(t *testing.T) {
 	t.Parallel()
 	common := strings.Repeat("ż", 2*maxValue) + "x"

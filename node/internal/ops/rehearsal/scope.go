@@ -20,6 +20,7 @@ type source struct {
 	Name    string `json:"name"`     // in the current version
 	NewName string `json:"new_name"` // in the proposed version
 	Service string `json:"service"`  // in the proposed version
+	Certain bool   `json:"certain"`  // it uses a changed definition by name, not only by a computed one
 }
 
 // scope is what a change affects: the sources to rehearse, and what their samples cannot show.
@@ -110,14 +111,15 @@ func (a *analysis) omitSetting(source, key, why string) {
 
 // addSources adds the channels and jobs that may use a changed definition.
 func (a *analysis) addSources(deps *dependencies) {
-	affected := deps.possibleUsers.reach(a.changed...)
+	affected, certain := deps.possibleUsers.reach(a.changed...), deps.users.reach(a.changed...)
 	for d := range a.before.All() {
 		newName := cmp.Or(a.renamed[d.Key()], d.Name)
 		_, was := enabledService(a.before, d.Kind, d.Name)
 		service, is := enabledService(a.after, d.Kind, newName)
 		remains := was && is && !a.deleted[d.Key()]
 		if remains && (affected[d.Key()] || affected[d.Kind+"/"+newName]) {
-			a.Sources = append(a.Sources, source{Kind: d.Kind, Name: d.Name, NewName: newName, Service: service})
+			isCertain := certain[d.Key()] || certain[d.Kind+"/"+newName]
+			a.Sources = append(a.Sources, source{Kind: d.Kind, Name: d.Name, NewName: newName, Service: service, Certain: isCertain})
 		}
 	}
 }
