@@ -39,6 +39,8 @@ type worker struct {
 	change     trial.Change
 	trial      *trial.Rehearsal
 	reads      []string // the connections that were read
+
+	usedHeaders map[headerUse]bool
 }
 
 // run returns when the part is done.
@@ -102,6 +104,7 @@ func (w *worker) rehearse(ctx context.Context) error {
 	}
 	w.change = trial.Change{Before: before, After: promote.After(before, planned), Sources: w.order.Sources, WithoutReads: h.Summary.WithoutReads}
 	w.permission = content.For(h.User.Role, odb.Role(odb.MonitoringOf(before).Messages.ReadRole))
+	w.usedHeaders = map[headerUse]bool{}
 	q := &queue{sources: len(h.Scope.Sources)}
 	first := q.next(func(index int) []samples.Sample { return w.list(ctx, index) })
 	if err := w.check(ctx); err != nil || first == nil { // without samples, nothing is compiled
@@ -230,6 +233,9 @@ func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) t
 		return trial.Result{Reason: sample.Reason}
 	case before == nil || after == nil:
 		return trial.Result{Reason: rehearsals.ReasonUnreadable}
+	}
+	if header := w.usedHeader(ctx, before.Service, sample.HiddenHeaders()); header != "" {
+		return trial.Result{Reason: rehearsals.ReasonRedacted, Detail: "the header " + header}
 	}
 	result := w.trial.Compare(ctx, sample.Time, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
 		if proposed {

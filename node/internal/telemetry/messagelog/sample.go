@@ -66,8 +66,8 @@ func (s *Sample) contextSize() int64 {
 	return int64(size)
 }
 
-// withoutCredentials returns a copy of s without the values that may be credentials. Such a header retains its name,
-// so that code that reads it takes the same path. A query parameter is part of the input, so it leaves only a stub.
+// withoutCredentials returns a copy of s without the values that may be credentials. Such a header retains its name;
+// see [Sample.HiddenHeaders]. A query parameter is part of the input, so it leaves only a stub.
 func (s *Sample) withoutCredentials() *Sample {
 	clean := *s
 	if s.Request != nil {
@@ -85,7 +85,7 @@ func (s *Sample) withoutCredentials() *Sample {
 	}
 	if bytes.Contains(s.Meta, []byte(`"headers"`)) {
 		meta := s.Metadata()
-		hideCredentialHeaders(meta)
+		eachCredentialHeader(meta, func(headers map[string]any, name string) { headers[name] = redactedText })
 		clean.Meta, _ = json.Marshal(meta) // it was decoded from JSON
 	}
 	return &clean
@@ -97,20 +97,33 @@ func isCredentialParameter(pair string) bool {
 	return err != nil || isCredentialHeader(name, nil)
 }
 
-// hideCredentialHeaders replaces the credentials in the headers of a broker's message.
-func hideCredentialHeaders(meta map[string]any) {
+// eachCredentialHeader visits the headers of a broker's message that may hold a credential.
+func eachCredentialHeader(meta map[string]any, visit func(headers map[string]any, name string)) {
 	for key, value := range meta {
 		nested, _ := value.(map[string]any)
 		if key != "headers" {
-			hideCredentialHeaders(nested)
+			eachCredentialHeader(nested, visit)
 			continue
 		}
 		for name := range nested {
 			if isCredentialHeader(name, nil) {
-				nested[name] = redactedText
+				visit(nested, name)
 			}
 		}
 	}
+}
+
+// HiddenHeaders returns the names of the headers whose values were not retained.
+func (s *Sample) HiddenHeaders() (names []string) {
+	if s.Request != nil {
+		for name := range s.Request.Header {
+			if isCredentialHeader(name, nil) {
+				names = append(names, name)
+			}
+		}
+	}
+	eachCredentialHeader(s.Metadata(), func(_ map[string]any, name string) { names = append(names, name) })
+	return names
 }
 
 // Metadata returns a new copy of the metadata that the message's source provided, or nil.

@@ -57,6 +57,14 @@ type Sample struct {
 	processed *processedFile
 }
 
+// HiddenHeaders returns the names of the headers that a replay has without their values.
+func (s Sample) HiddenHeaders() []string {
+	if s.retained == nil {
+		return nil
+	}
+	return s.retained.HiddenHeaders()
+}
+
 // listing is what the samples of one call of [Source.List] share.
 type listing struct {
 	channel   odb.Named[*odb.ChannelSpec]

@@ -1,0 +1,39 @@
+package integration_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/rehearsals"
+)
+
+func TestRehearsalWithHiddenValues(t *testing.T) {
+	t.Parallel()
+	const code = `import { service } from "@signalbox/sdk";
+export const greet = service({ name: "greet", handle: (ctx) => ({ text: "hello" }) });`
+	s := newSiteWith(t, nodetest.Options{})
+	s.Deploy("greetings", code)
+	s.Apply(`{kind: channel, name: greet, spec: {method: POST, path: /greet, service: greet, messages: {samples: 1, redact: [iban]}}}`)
+	testkit.Eventually(t, "the channel responds", func() bool {
+		return s.Do(http.MethodPost, "/greet", "{}", "Content-Type", "application/json", "X-Session-Id", "aB1").Status == http.StatusOK
+	})
+	returning := func(fields string) rehearsals.Request {
+		return packageChange("greetings", strings.Replace(code, `text: "hello"`, fields, 1))
+	}
+
+	r := s.awaitSamples(returning(`text: "hel" + "lo"`), "greet", 1)
+	s.wantRehearsal(r, rehearsals.VerdictEqual, rehearsals.Counts{Equal: 1})
+
+	r = s.rehearse(returning(`text: ctx.http?.headers["x-session-id"] === "aB1" ? "hi" : "hello"`))
+	s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonRedacted)
+
+	r = s.rehearse(returning(`text: "hello", iban: "DE-123"`))
+	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: 1})
+	if shown := kittest.JSON(t, r); strings.Contains(shown, "DE-123") {
+		t.Errorf("got %s; want the value to be redacted", shown)
+	}
+}
