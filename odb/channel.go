@@ -44,11 +44,11 @@ type ChannelSpec struct {
 	// Declared protocols add themselves to the condition.
 	Readings ReadingRules `json:"readings" title:"Readings" help:"How readings are converted, buffered and batched." when:"transport=mqtt"`
 
-	Service     string            `json:"service" title:"Service" help:"The service that handles the messages." ref:"service" required:"true" class:"portable"`
+	Service     string            `json:"service" title:"Service" help:"The service that handles the messages. A channel with body=mcp has tools instead." ref:"service" required:"true" unless:"body=mcp" show:"body!=mcp" class:"portable"`
 	Track       map[string]string `json:"track" title:"Business keys" help:"Maps key names to dotted paths in the input, such as order: number or customer: buyer.id. A path continues in each item of a list. Messages with keys are stored regardless of sampling, and can be found by their values. At most 16 names." example:"order=number" rank:"6" class:"portable"`
 	Security    []string          `json:"security" title:"Security" help:"Security definitions accepted by the channel; a caller must satisfy any one of them. If empty, the channel is public." ref:"security" when:"transport=http" types:"basic,apikey,jwt,certificate,hmac" rank:"3" class:"portable"`
 	PassAuth    bool              `json:"pass_authorization" title:"Pass Authorization header" help:"Pass the Authorization header to the service, for services that check credentials themselves. By default, the channel removes it. The message log never stores it." when:"transport=http" advanced:"true" class:"portable"`
-	Body        string            `json:"body" title:"Body" help:"Accepted body format. auto: chosen by Content-Type (JSON, XML, form or CSV; other types receive 415), or by extension for files; text, binary: passed to the service as a string or as base64; blob: any content, passed as a handle to bytes that stay outside the service's memory; xlsx, jsonl, lines, fixed: an array of the rows, JSON values, lines or fixed-width records; soap: a SOAP 1.1 or 1.2 envelope (HTTP only); hl7: one HL7 v2 message; none: no body is accepted, and the service reads a file itself." enum:"auto,json,xml,form,csv,text,binary,none,xlsx,jsonl,lines,fixed,blob,soap,hl7" default:"auto" class:"portable"`
+	Body        string            `json:"body" title:"Body" help:"Accepted body format. auto: chosen by Content-Type (JSON, XML, form or CSV; other types receive 415), or by extension for files; text, binary: passed to the service as a string or as base64; blob: any content, passed as a handle to bytes that stay outside the service's memory; xlsx, jsonl, lines, fixed: an array of the rows, JSON values, lines or fixed-width records; soap: a SOAP 1.1 or 1.2 envelope (HTTP only); hl7: one HL7 v2 message; mcp: tool calls of AI agents through the Model Context Protocol (HTTP only); none: no body is accepted, and the service reads a file itself." enum:"auto,json,xml,form,csv,text,binary,none,xlsx,jsonl,lines,fixed,blob,soap,hl7,mcp" default:"auto" class:"portable"`
 	MaxBody     Size              `json:"max_body" title:"Max body size" help:"A larger body is rejected with 413; a gzip body is also measured after decompression. With file.batch, this limits one batch. Blobs and uploaded files use disk space (spool_size in node.toml) instead of memory. For other bodies, regardless of this setting, 413 is also returned for a body that the node has no memory for and, for a TypeScript service, JSON or text larger than half of service_memory (32MiB unless changed in node.toml); an array of small objects needs eight times its size in service memory. XML is limited to 500,000 elements, attributes and text nodes, and CSV to 1,000,000 fields." default:"1MiB" advanced:"true" class:"portable"`
 	Multipart   bool              `json:"multipart" title:"Multipart" help:"Also accept multipart/form-data, if body is auto or form. Text fields are read as in a form, and files become blobs. A body can have 1,000 parts and 1MiB of text fields." when:"transport=http" advanced:"true" show:"body=auto,form" class:"portable"`
 	Params      string            `json:"params" title:"Parameters" help:"merge: path and query parameters become fields of the input object (path overrides body, and body overrides query); separate: they are available only in ctx.http." enum:"merge,separate" default:"merge" when:"transport=http" advanced:"true" class:"portable"`
@@ -72,6 +72,8 @@ type ChannelSpec struct {
 	HL7Exact bool `json:"hl7_exact,omitempty" title:"Exact HL7 forwarding" help:"Add the member layout to each parsed HL7 message, so that it can be forwarded byte for byte. Input schemas must allow that member. Otherwise, a message is forwarded in the standard form." show:"body=hl7" class:"portable"`
 
 	SOAP SOAPServer `json:"soap" title:"SOAP" help:"Settings of a channel with body=soap." when:"transport=http" show:"body=soap"`
+
+	MCP MCPServer `json:"mcp,omitzero" title:"MCP" help:"Settings of a channel with body=mcp." when:"body=mcp"`
 
 	XML         XMLRules          `json:"xml" title:"XML" help:"How XML requests and responses map to objects." advanced:"true"`
 	CSV         CSVRules          `json:"csv" title:"CSV" help:"Format of incoming CSV data." advanced:"true"`
@@ -134,6 +136,7 @@ func (s *ChannelSpec) Validate() Faults {
 	s.validateRecords(&f)
 	s.validatePGP(&f)
 	s.validateTransport(&f)
+	s.validateMCP(&f)
 	s.validateTrack(&f)
 	s.validateZato(&f)
 	if s.HL7Exact && s.Body != "hl7" {

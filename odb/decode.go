@@ -125,6 +125,9 @@ func (d *decoder) object(obj map[string]any, fields []Field, v reflect.Value, at
 		if given {
 			known++
 		}
+		if (value == nil || value == "") && f.waived(obj) {
+			continue
+		}
 		d.field(value, f, v, at)
 	}
 	if known == len(obj) {

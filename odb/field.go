@@ -32,7 +32,8 @@ const (
 // Field describes one field of a spec, read off its struct tags: `json` (name),
 // `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the
 // `when` of other fields have), `ref` (a kind),
-// `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier
+// `required`, `unless` ("body=mcp": not required with that value of that field),
+// `when` ("type=http,sql": only with that value of that field), `or` (an earlier
 // boolean field that makes the field apply regardless of `when`),
 // `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which
 // credentials are kept like secrets), `literal` (cannot be bound to a variable).
@@ -77,6 +78,7 @@ type Field struct {
 	declared reflect.Type  // of a declared protocol's settings, to which the struct's field points
 	optional bool          // the struct's field is a pointer to the object
 
+	unless      string
 	literal     bool
 	advanced    bool
 	show, oneOf string
@@ -171,6 +173,7 @@ func (f *Field) readTags(tag reflect.StructTag) {
 	f.Ref, f.WhenOr = tag.Get("ref"), tag.Get("or")
 	f.Class, f.With = FieldClass(tag.Get("class")), tag.Get("with")
 	f.Required = tag.Get("required") == "true"
+	f.unless = tag.Get("unless")
 	f.Multiline = tag.Get("multiline") == "true"
 	f.literal = tag.Get("literal") == "true"
 	f.Credentials = tag.Get("credentials") == "true"
@@ -260,6 +263,12 @@ func (f *Field) choice(object reflect.Value) (value string, applies bool) {
 	}
 	value = object.Field(f.chooser).String()
 	return value, slices.Contains(f.WhenIn, value) || f.WhenOr != "" && object.Field(f.enabler).Bool()
+}
+
+// waived reports whether a required field may be absent from a parsed object.
+func (f *Field) waived(obj map[string]any) bool {
+	field, value, ok := strings.Cut(f.unless, "=")
+	return ok && obj[field] == value
 }
 
 // Condition says when the field applies, such as "type is http or sql"; empty if it always does.

@@ -28,7 +28,7 @@ func objectSchema(fields []Field) map[string]any {
 	var required []string
 	for _, f := range fields {
 		props[f.Name] = fieldSchema(f)
-		if f.Required && f.WhenField == "" {
+		if f.Required && f.WhenField == "" && f.unless == "" {
 			required = append(required, f.Name)
 		}
 	}
@@ -73,6 +73,9 @@ func choices(fields []Field) []any {
 		}
 	}
 	for _, f := range fields {
+		if field, value, ok := strings.Cut(f.unless, "="); ok {
+			out = append(out, map[string]any{"if": given(field, map[string]any{"const": value}), "else": map[string]any{"required": []string{f.Name}}})
+		}
 		if f.WhenOr != "" {
 			either := []any{given(f.WhenField, map[string]any{"enum": f.WhenIn}), given(f.WhenOr, map[string]any{"const": true})}
 			out = append(out, map[string]any{"if": map[string]any{"anyOf": either}, "else": map[string]any{"properties": map[string]any{f.Name: false}}})
@@ -110,7 +113,7 @@ func fieldSchema(f Field) map[string]any {
 	set("x-variable", true, f.Variable)
 	set("x-multiline", true, f.Multiline)
 	set("x-secret-names", secretNames, f.Credentials)
-	set("x-required", true, f.Required && f.WhenField != "")
+	set("x-required", true, f.Required && (f.WhenField != "" || f.unless != ""))
 	set("x-advanced", true, f.advanced)
 	set("x-one-of", f.oneOf, f.oneOf != "")
 	set("x-rank", f.rank, f.rank != nil)

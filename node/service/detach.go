@@ -17,6 +17,7 @@ func (c *Call) Detach(cid, name string, input []byte) (run func(context.Context)
 		user := *c.User
 		call.User = &user
 	}
+	call.Identity.Agent = c.Agent()
 	call.inherited = c.Keys()
 	c.NoteEffect()
 	invoker := c.inv

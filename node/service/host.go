@@ -24,6 +24,8 @@ type Operation func(ctx context.Context, c *Call, args json.RawMessage) (any, er
 type Host struct {
 	ops     map[string]Operation
 	library map[string]bool // the operations that only compute
+
+	readOnly map[string]Operation // those of read-only calls; nil: they are not restricted
 }
 
 // NewHost joins groups of operations; two of one name are an error. The
@@ -50,10 +52,11 @@ func NewHost(groups ...map[string]Operation) (*Host, error) {
 
 // Restricted returns a host whose operations fail with the error that deny returns for their name, if any.
 func (h *Host) Restricted(deny func(name string) error) *Host {
-	out := &Host{ops: maps.Clone(h.ops), library: h.library}
+	out := &Host{ops: maps.Clone(h.ops), library: h.library, readOnly: maps.Clone(h.readOnly)}
 	for name := range h.ops {
 		if err := deny(name); err != nil {
 			out.ops[name] = func(context.Context, *Call, json.RawMessage) (any, error) { return nil, err }
+			delete(out.readOnly, name)
 		}
 	}
 	return out
@@ -63,7 +66,7 @@ func (h *Host) Restricted(deny func(name string) error) *Host {
 func (h *Host) Names() []string { return slices.Sorted(maps.Keys(h.ops)) }
 
 func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (result []byte, err error) {
-	op, ok := h.ops[name]
+	op, ok := h.operation(c, name)
 	if !ok {
 		return nil, Errorf(http.StatusInternalServerError, CodeOperation, "unknown host operation %q", name)
 	}

@@ -11,6 +11,8 @@ type Identity struct {
 	Channel string `json:"channel,omitempty"`
 	// Repeatable means that an earlier request may have had this ID.
 	Repeatable bool `json:"repeatable,omitempty"`
+	// Agent is set if the request originates from an MCP channel.
+	Agent Agent `json:"agent,omitzero"`
 }
 
 // RequestID returns the ID of the request behind the call's tree. Without an [Identity], it is the

@@ -23,6 +23,8 @@ type Origin struct {
 	Sampling trace.Sampling `json:"sampling,omitempty"`
 	// External is [service.Call.External]. It is absent in the messages of earlier releases.
 	External bool `json:"external,omitempty"`
+	// Agent is that of the publishing call.
+	Agent service.Agent `json:"agent,omitzero"`
 }
 
 // Decoded reports whether the delivery's body is already the service's input. o can be nil.
@@ -35,6 +37,7 @@ func (o *Origin) Restore(c *service.Call) {
 		return
 	}
 	c.HTTP, c.User, c.External = o.HTTP, o.User, o.External
+	c.Identity.Agent = o.Agent
 	c.Exchange.Follow(o.Trace)
 	c.Exchange.Track(o.Keys...)
 	c.Exchange.InheritSampling(o.Sampling)

@@ -25,6 +25,7 @@ const (
 	Blob   = "blob"
 	SOAP   = "soap" // converted by package soap
 	HL7    = "hl7"
+	MCP    = "mcp" // handled by package traffic/mcp
 	None   = "none"
 )
 
@@ -131,6 +132,7 @@ var Formats = []*Format{
 		Parse: readHL7, Memory: (*Rules).hl7Memory, Schema: SchemaText, Typed: true,
 	},
 	{Format: records.Format{Name: SOAP}, Types: []string{"text/xml", "application/soap+xml", "multipart/related"}},
+	{Format: records.Format{Name: MCP}},
 	{Format: records.Format{Name: Blob}},
 	{Format: records.Format{Name: None}, AnyType: true, Object: true},
 }

@@ -49,6 +49,7 @@ func (m *Manager) Redeliver(_ context.Context, channelID string, d *connector.De
 		c.Message = &service.Message{ID: d.ID, Source: cr.channel.Name, Attempt: 1, Time: m.cfg.Now(), Meta: d.Meta}
 		if d.Origin != nil {
 			c.HTTP, c.User, c.External = d.Origin.HTTP, d.Origin.User, d.Origin.External
+			c.Identity.Agent = d.Origin.Agent
 		}
 		defer closeBlobs(c)
 		var invalid error

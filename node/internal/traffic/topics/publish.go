@@ -57,7 +57,7 @@ func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawM
 
 // traceOriginOf returns the correlation ID, trace headers and sampling decision to store with a message that the call c publishes.
 func traceOriginOf(c *service.Call, span int) connector.Origin {
-	o := connector.Origin{CID: c.CID, Trace: http.Header{}, Sampling: c.Exchange.Sampling()}
+	o := connector.Origin{CID: c.CID, Trace: http.Header{}, Sampling: c.Exchange.Sampling(), Agent: c.Agent()}
 	c.Exchange.Lead(span, o.Trace)
 	return o
 }

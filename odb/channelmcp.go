@@ -1,0 +1,107 @@
+package odb
+
+import (
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// BodyMCP is the body setting of a channel that offers services as tools through the Model Context Protocol.
+const BodyMCP = "mcp"
+
+// MCPStatusTool is the name of the generated tool that reads the state of a workflow run.
+const MCPStatusTool = "workflow_status"
+
+// toolName matches the names that all common clients accept.
+var toolName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
+
+// MCPServer holds the settings of a channel with body=mcp.
+type MCPServer struct {
+	Tools []MCPTool `json:"tools" title:"Tools" help:"The services that AI agents can call, at most 200. A tool has the name of its service, with _ for each dot." required:"true" class:"portable"`
+}
+
+// MCPTool offers one service as a tool.
+type MCPTool struct {
+	Service  string `json:"service" title:"Service" help:"The service that the tool calls. Agents see its description and its schemas." ref:"service" required:"true"`
+	ReadOnly bool   `json:"read_only" title:"Read-only" help:"The tool only reads, and the node rejects its writes. Any other tool requires the argument request_id, so that a repeated call has no second effect."`
+}
+
+// Name returns the name under which agents call the tool.
+func (t MCPTool) Name() string { return strings.ReplaceAll(t.Service, ".", "_") }
+
+// Services returns the services that the channel calls, each once: its own, those of its SOAP operations and
+// those of its tools.
+func (s *ChannelSpec) Services() []string {
+	var all []string
+	add := func(name string) {
+		if name != "" && !slices.Contains(all, name) {
+			all = append(all, name)
+		}
+	}
+	add(s.Service)
+	for _, route := range s.SOAP.Operations {
+		add(route.Service)
+	}
+	for _, tool := range s.MCP.Tools {
+		add(tool.Service)
+	}
+	return all
+}
+
+func (s *ChannelSpec) validateMCP(f *Faults) {
+	if s.Body != BodyMCP {
+		return
+	}
+	if s.Transport != TransportHTTP {
+		f.Add("/body", "can be mcp only if transport is http")
+		return
+	}
+	if s.Method != http.MethodPost {
+		f.Add("/method", "must be POST if body is mcp, but it is %s", s.Method)
+	}
+	conflict := func(field string, set bool, why string) {
+		if set {
+			f.Add(field, "cannot be combined with body=mcp: %s", why)
+		}
+	}
+	conflict("/service", s.Service != "", "list the service in mcp.tools")
+	conflict("/async", s.Async, "an agent waits for the result; offer a workflow as a tool instead")
+	conflict("/upgrade", s.Upgrade == UpgradeWebSocket, "MCP uses POST requests")
+	conflict("/params", s.Params == "separate", "a tool's input consists only of its arguments")
+	conflict("/answer", s.Answer == "xml", "responses are JSON")
+	conflict("/status", s.Status != http.StatusOK, "the protocol defines the status")
+	conflict("/balancing/repeat", s.Balancing.Repeat, "agents repeat a call with its request_id")
+	conflict("/messages/samples", s.Messages.Samples > 0, "tool calls cannot be rehearsed")
+	conflict("/zato", len(s.Zato) > 0, "tools receive JSON")
+	s.validateTools(f)
+}
+
+func (s *ChannelSpec) validateTools(f *Faults) {
+	const maxTools = 200
+	tools := s.MCP.Tools
+	if len(tools) > maxTools {
+		f.Add("/mcp/tools", "has %d tools; the limit is %d", len(tools), maxTools)
+		return
+	}
+	services := map[string]string{} // by tool name
+	for i, tool := range tools {
+		at, name := "/mcp/tools/"+strconv.Itoa(i)+"/service", tool.Name()
+		switch other, taken := services[name]; {
+		case other == tool.Service && taken:
+			f.Add(at, "%s is listed twice", tool.Service)
+		case taken:
+			f.Add(at, "%s and %s would both be the tool %s; remove or rename one of them", other, tool.Service, name)
+		case name == MCPStatusTool:
+			f.Add(at, "the tool name %s is reserved for reading workflow runs; rename the service", name)
+		case !toolName.MatchString(name):
+			f.Add(at, "%q is not a valid tool name; rename the service, using at most 64 ASCII letters, digits, dots, _ and -", name)
+		}
+		services[name] = tool.Service
+	}
+	writer := slices.IndexFunc(tools, func(t MCPTool) bool { return !t.ReadOnly })
+	if writer >= 0 && len(s.Security) == 0 {
+		f.Add("/security", "is required, because the tool %s is not read_only", tools[writer].Name())
+	}
+}
