@@ -91,6 +91,12 @@ linters:
           deny:
             - pkg: github.com/hashicorp/memberlist
               desc: only cluster speaks gossip
+        mcp:
+          list-mode: lax
+          files: ["**", "!**/node/internal/traffic/mcp/**", "!$test"]
+          deny:
+            - pkg: github.com/modelcontextprotocol/go-sdk
+              desc: only node/internal/traffic/mcp speaks the Model Context Protocol
         engine:
           list-mode: lax
           files: ["**", "!**/node/internal/runtime/engine/quickjs/**"]

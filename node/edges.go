@@ -103,6 +103,7 @@ func (n *Node) newChannels() (*channel.Manager, error) {
 		Deliveries: n.store,
 		Node:       n.cfg.Name,
 		Mixed:      n.identities.Lacking,
+		MCP:        n.toolCalls(n.invoker),
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/storage/purge"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/traffic/failures"
+	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/internal/traffic/samples"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -43,7 +44,7 @@ func (n *Node) openMessages(context.Context) error {
 		LastWrite:     n.ledger.LastWrite,
 		Sender: &failures.Sender{
 			Tracer:    n.tracer,
-			Invoker:   n.invoker,
+			Invoker:   mcp.Resender(n.toolCalls(n.invoker)),
 			Services:  n.registry,
 			InvokerAt: n.callThen,
 			Snapshot:  func() *odb.Snapshot { return n.rec.Snapshot() },
@@ -102,5 +103,5 @@ func (n *Node) callThen(ctx context.Context, service, hash string) (then failure
 	if err != nil {
 		return nil, nil, err
 	}
-	return n.invoker.With(services), services.Close, nil
+	return mcp.Resender(n.toolCalls(n.invoker.With(services))), services.Close, nil
 }

@@ -84,6 +84,7 @@ func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
 		Admit:    n.store.Admit,
 		Changed:  n.changed,
 		Problems: n.rec.Problems,
+		Tools:    n.toolChecker(),
 		Code: deployment.Planner{
 			Deployer:          n.deployer,
 			Services:          n.registry,

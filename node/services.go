@@ -26,6 +26,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/telemetry/otlp"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/internal/traffic/zatoapi"
@@ -169,7 +170,7 @@ func (n *Node) openInvoker() error {
 		zatoapi.Operations(n.topics),
 		granted.Operations(),
 		granted.Inserting(n.outgoing.Operations()),
-		n.outgoing.GuardState(n.state.Operations()),
+		mcp.WatchState(n.outgoing.GuardState(n.state.Operations())),
 		n.security.Operations(),
 		fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)),
 	)
@@ -190,7 +191,7 @@ func (n *Node) openInvoker() error {
 	}
 	n.invoker = service.NewInvoker(service.Config{
 		Registry: n.registry,
-		Host:     host,
+		Host:     host.WithReadOnly(mcp.ReadOnlyOperations),
 		Observer: n.observer(),
 		Uses:     n.edges,
 		Outcomes: n.outcomes,
@@ -258,6 +259,7 @@ func (n *Node) openEngines() (err error) {
 		Log:               n.log,
 		Admit:             func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) },
 		AdmitIntegrations: func(ctx context.Context, level int) error { return n.features().AdmitIntegrations(ctx, level) },
+		Check:             n.checkTools,
 		Changed:           n.changed,
 		Peers:             n.distribution,
 		Engines:           deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python},

@@ -53,7 +53,7 @@ func (c *cursor) open(ctx context.Context, on execer, b bound) (rows []byte, mor
 	}
 	if c.tx != nil {
 		c.tx.cursors[c] = struct{}{}
-	} else if !b.selects() || b.locks || b.typed || c.link.dialect.readersBlock {
+	} else if !b.selects() || b.locks || b.typed || b.readOnly || c.link.dialect.readersBlock {
 		err = c.spill(ctx) // the statement must complete and release its locks
 	}
 	return rows, true, err

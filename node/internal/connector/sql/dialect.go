@@ -27,6 +27,8 @@ type dialect struct {
 
 	// begin starts a transaction; if it is empty, the driver's own method does.
 	begin string
+	// beginReadOnly starts a transaction in which the database rejects writes. It may be empty.
+	beginReadOnly string
 	// manualCommit and autoCommit turn autocommit off and on, for a database that returns to
 	// autocommit when a statement ends the transaction implicitly.
 	manualCommit, autoCommit string

@@ -66,7 +66,11 @@ func (a *endArgs) Read(operation string) error {
 func runBegin(ctx context.Context, l *link, c *service.Call, a *beginArgs) (beginResult, error) {
 	t := &openTx{link: l, id: "tx_" + rand.Text(), root: rootOf(c), gate: newGate(), cursors: map[*cursor]struct{}{}}
 	err := l.execute(ctx, statement{Call: c}, bound{}, func(ctx context.Context, _ execer, _ bound) (err error) {
-		t.tx, err = l.begin(ctx)
+		if isReadOnly(c) {
+			t.tx, err = l.beginReadOnly(ctx)
+		} else {
+			t.tx, err = l.begin(ctx)
+		}
 		return err
 	})
 	if err != nil {

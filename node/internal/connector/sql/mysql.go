@@ -115,7 +115,7 @@ func mysqlDialect(mode string, zone *time.Location) dialect {
 		fault: mysqlFault,
 
 		maxParams: 65535, emptyIn: "IN " + emptySubquery, emptyOut: "NOT IN " + emptySubquery,
-		begin: "START TRANSACTION", manualCommit: "SET autocommit = 0", autoCommit: "SET autocommit = 1",
+		begin: "START TRANSACTION", beginReadOnly: "START TRANSACTION READ ONLY", manualCommit: "SET autocommit = 0", autoCommit: "SET autocommit = 1",
 		survives: mysqlSurvives, streams: true, align: alignMySQL, inspect: inspectMySQL,
 	}
 }

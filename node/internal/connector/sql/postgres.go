@@ -109,7 +109,7 @@ func postgresDialect(prepares bool) dialect {
 
 		// An empty subquery would have the type text, which no other type can be compared with.
 		maxParams: 65535, emptyIn: "= ANY('{}')", emptyOut: "<> ALL('{}')",
-		begin: "BEGIN", streams: true, many: postgresMany, inspect: inspectPostgres,
+		begin: "BEGIN", beginReadOnly: "BEGIN READ ONLY", streams: true, many: postgresMany, inspect: inspectPostgres,
 	}
 	if !prepares {
 		d.describe = describePostgres

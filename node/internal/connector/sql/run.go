@@ -51,6 +51,7 @@ type bound struct {
 	typed      bool // the database must tell the types of values, in a transaction
 	atomic     bool // it consists of several executions, all or none of which must take effect
 	localTimes bool // times without a zone are not marked as UTC
+	readOnly   bool // its call must not write
 	traits
 }
 
@@ -100,6 +101,12 @@ func (s *link) bind(st statement) (bound, error) {
 		}
 	}
 	b := bound{source: st.SQL, text: sh.text, values: values, keyword: sh.keyword, traits: sh.traits}
+	b.readOnly = isReadOnly(st.Call)
+	if b.readOnly {
+		if err := s.checkReadOnly(b); err != nil {
+			return bound{}, err
+		}
+	}
 	if s.dialect.describe != nil {
 		b.values, b.typed = s.dialect.describe(values)
 	}

@@ -5,6 +5,7 @@ type traits struct {
 	verb      string // SELECT, INSERT and so on, also after WITH; empty for DDL, procedures and others
 	returning bool   // it has a RETURNING clause
 	locks     bool   // it may write or lock rows, also in a subquery
+	into      bool   // it has the word INTO, with which a query creates a table or a file
 	savepoint bool   // it creates, releases or rolls back to a savepoint
 }
 
@@ -18,6 +19,8 @@ func (p *parsedSQL) note(word string, depth int) {
 		if p.verb == "" && (word == p.keyword || p.keyword == "WITH" && depth == 0) {
 			p.verb = word
 		}
+	case "INTO":
+		p.into = true
 	case "SHARE":
 		p.locks = true
 	case "RETURNING":

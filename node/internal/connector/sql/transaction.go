@@ -18,6 +18,8 @@ type transaction struct {
 	conn    *sql.Conn
 	on      execer                      // conn, with the shortcuts of its driver
 	restore func(context.Context) error // returns the connection to autocommit; nil if it never left it
+
+	readOnly bool // a commit rolls it back
 }
 
 // transactionState is implemented by connections that know whether they are in a usable transaction.
@@ -41,13 +43,18 @@ func (s *link) commitUnknown(err error) bool {
 
 // begin starts a transaction. The caller must call commit or rollback once.
 func (s *link) begin(ctx context.Context) (*transaction, error) {
+	return s.beginWith(ctx, s.dialect.begin)
+}
+
+// beginWith is [link.begin] with another first statement.
+func (s *link) beginWith(ctx context.Context, text string) (*transaction, error) {
 	for attempt := 0; ; attempt++ {
 		conn, err := s.db.Conn(ctx)
 		if err != nil {
 			return nil, err
 		}
 		t := s.transactionOn(conn)
-		if err = t.start(ctx, s.dialect.begin); err == nil {
+		if err = t.start(ctx, text); err == nil {
 			return t, nil
 		}
 		f, fromDB := s.dialect.fault(err)
@@ -92,6 +99,10 @@ func (t *transaction) exec(ctx context.Context, text string) error {
 
 // commit ends the transaction. Its error is a [*commitError].
 func (t *transaction) commit(ctx context.Context) error {
+	if t.readOnly {
+		t.rollback(ctx)
+		return nil
+	}
 	if err := t.exec(ctx, "COMMIT"); err != nil {
 		t.rollback(ctx) // SQLite keeps the transaction open after a deferred constraint fails
 		return &commitError{err}

@@ -60,6 +60,9 @@ func (s *link) execute(ctx context.Context, st statement, b bound, do func(conte
 	ctx, untrack := s.trackOutsider(ctx, st.Call)
 	defer untrack()
 	err = s.twice(ctx, []bound{b}, func() error {
+		if b.readOnly {
+			return s.reading(ctx, func(on execer) error { return do(ctx, on, b) })
+		}
 		if b.typed || b.atomic {
 			return s.alone(ctx, func(tx execer) error { return do(ctx, tx, b) })
 		}

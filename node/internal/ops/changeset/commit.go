@@ -64,6 +64,9 @@ func (w *Writer) commitJournaled(c *endpoint.Call, reason string, changes []odb.
 			return odb.Revision{}, err
 		}
 	}
+	if err := w.checkTools(c, changes); err != nil {
+		return odb.Revision{}, err
+	}
 	rev, err := w.store(c, odb.ChangeSet{Actor: c.Actor(), Reason: reason, Changes: changes}, write)
 	if odb.KindOf(err) == odb.Conflict {
 		p := c.Server.Problem(err)
@@ -141,4 +144,16 @@ func (w *Writer) ProblemsOf(defs ...odb.Definition) []odb.Problem {
 // Unchanged returns the response to a write that changes nothing.
 func (w *Writer) Unchanged(snap *odb.Snapshot) api.Applied {
 	return api.Applied{Revision: snap.Revision(), Changes: []api.Change{}, Running: w.Runs(snap.Revision())}
+}
+
+// checkTools rejects changes after which a service cannot be the tool of an MCP channel.
+func (w *Writer) checkTools(c *endpoint.Call, changes []odb.Change) error {
+	if !w.Tools.Affects(changes) {
+		return nil
+	}
+	snap, err := w.Env.Newest(c.Context())
+	if err != nil {
+		return err
+	}
+	return w.Tools.Check(c.Context(), snap, changes, nil)
 }

@@ -89,7 +89,7 @@ func (w *Writer) PlanFiles(c *endpoint.Call, snap *odb.Snapshot, files []api.Doc
 	if err != nil {
 		return nil, nil, err
 	}
-	return planned, w.Warnings.Plan(snap, docs, planned, nil), nil
+	return planned, w.Warnings.Plan(snap, docs, planned, nil), w.Tools.Check(c.Context(), snap, odb.Changes(planned), nil)
 }
 
 // planDocuments plans parsed files. For packages, see [project.Plan].
@@ -124,7 +124,7 @@ func (w *Writer) PlanWithCode(c *endpoint.Call, snap *odb.Snapshot, in api.PlanR
 	p.Fields = w.Warnings.Plan(snap, docs, p.Planned, code.Inputs())
 	p.Warnings = specwarnings.Texts(p.Fields)
 	changes := odb.Changes(p.Planned)
-	if err := deployment.MayCommit(c, changes); err != nil {
+	if err := cmp.Or(deployment.MayCommit(c, changes), w.Tools.Check(c.Context(), snap, changes, code.Specs())); err != nil {
 		return p, err
 	}
 	p.Input = merge.Input{Target: snap, Packages: code.Packages(), FromFolder: in.FromFolder, Matches: topics.Matches}

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/odb"
 )
 
@@ -31,6 +32,7 @@ type Writer struct {
 	Code     deployment.Planner
 	Backlog  backlog.Checker
 	Warnings specwarnings.Checker
+	Tools    mcp.Checker
 }
 
 // Sealer encrypts secrets with the cluster's key; *security.Sealer implements it.

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -58,6 +59,17 @@ func (code Code) Inputs() map[string]json.RawMessage {
 		}
 	}
 	return inputs
+}
+
+// Specs returns the descriptions of the compiled services, by name.
+func (code Code) Specs() map[string]service.Spec {
+	specs := map[string]service.Spec{}
+	for _, p := range code {
+		for _, s := range p.compiled {
+			specs[s.Name] = s.Spec
+		}
+	}
+	return specs
 }
 
 // ChangedSources returns the sources of the packages that differ from the active code.

@@ -30,7 +30,7 @@ const (
 type link uint8
 
 const (
-	channelCall link = iota // From is a channel; it called its service
+	channelCall link = iota // From is a channel; it called its service, or the tool To
 	delivery                // From is a channel; it consumed a message from its source
 	jobCall                 // From is a job; it called its service
 	directCall              // To is a service, called through the admin API or by the node
@@ -109,6 +109,9 @@ func (c *Counter) Take(e *trace.Exchange) {
 		// An asynchronous channel first stores the request; its call is a separate exchange.
 		if e.Service != "" || e.Status >= http.StatusBadRequest {
 			c.add(key{Link: channelCall, From: e.Channel}, e.Status, at)
+		}
+		if call, ok := e.Call.(*service.Call); ok && e.Service != "" && call.HTTP != nil && call.Agent().Caller != "" {
+			c.add(key{channelCall, e.Channel, e.Service}, e.Status, at)
 		}
 	case e.Transport == "scheduler":
 		c.add(key{Link: jobCall, From: e.Source}, e.Status, at)

@@ -118,6 +118,12 @@ func (g *graph) addChannels(backlogs map[string]int64) {
 			source = g.define(api.FlowNode{Kind: kindTopic, Name: c.S.Topic.Name})
 		}
 		channel := g.define(n)
+		if c.S.Body == odb.BodyMCP {
+			for _, name := range c.S.Services() {
+				g.connect(channel, ref{kindService, name}, api.FlowFromDefinition, g.traffic[key{channelCall, c.Name, name}])
+			}
+			continue
+		}
 		queue := g.connect(channel, ref{kindService, c.S.Service}, api.FlowFromDefinition, n.FlowTraffic)
 		if source.name != "" {
 			queue = g.connect(source, channel, api.FlowFromDefinition, g.traffic[key{Link: delivery, From: c.Name}])

@@ -167,10 +167,13 @@ func (e *evaluation) readersOf(connection string, nodes []string) map[string]boo
 // and can run on a node where it fails.
 func (e *evaluation) dependents(connection string, waiting map[string]bool, nodes []string) *api.Affected {
 	var a api.Affected
-	add := func(list *[]string, object, serviceName string) {
-		depends := waiting[object] || e.uses != nil && slices.ContainsFunc(e.uses(serviceName), func(u service.Use) bool {
+	usesConnection := func(serviceName string) bool {
+		return slices.ContainsFunc(e.uses(serviceName), func(u service.Use) bool {
 			return u.Name == connection && u.Kind != service.UseService && u.Kind != service.UseTopic
 		})
+	}
+	add := func(list *[]string, object string, services ...string) {
+		depends := waiting[object] || e.uses != nil && slices.ContainsFunc(services, usesConnection)
 		_, name, _ := strings.Cut(object, "/")
 		if depends && len(*list) < maxAffected {
 			*list = append(*list, name)
@@ -180,7 +183,7 @@ func (e *evaluation) dependents(connection string, waiting map[string]bool, node
 	}
 	for _, c := range odb.Each[*odb.ChannelSpec](e.snap) {
 		if object := "channel/" + c.Name; c.S.Enabled && (waiting[object] || mayRunOn(c.S, nodes)) {
-			add(&a.Channels, object, c.S.Service)
+			add(&a.Channels, object, c.S.Services()...)
 		}
 	}
 	for _, j := range odb.Each[*odb.JobSpec](e.snap) {

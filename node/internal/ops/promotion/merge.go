@@ -114,6 +114,9 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 		result.Origins = nil
 	}
 	out, resolved, err := r.m.review(r.c, snap, journal, result, false)
+	if err == nil {
+		err = r.m.Changes.Tools.Check(r.c.Context(), snap, odb.Changes(resolved.Planned), r.copied.Specs())
+	}
 	if r.promotion.Snap != nil { // describeCode has completed the first plan
 		out.Packages, out.MissingVariables = r.out.Packages, r.out.MissingVariables
 	}

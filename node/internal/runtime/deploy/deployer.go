@@ -34,6 +34,8 @@ type Config struct {
 	AdmitIntegrations func(ctx context.Context, level int) error
 	// AdmitWorkflows does the same for a package with a workflow. It may be nil.
 	AdmitWorkflows func(ctx context.Context, declaresSignals bool) error
+	// Check rejects the changes of a deployment whose packages are stored. It may be nil.
+	Check func(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) error
 	// Needed may be nil.
 	Needed Needed
 	// Compiled are the modules linked into the node's binary.
@@ -56,6 +58,7 @@ type Deployer struct {
 
 	admitIntegrations func(ctx context.Context, level int) error
 	admitWorkflows    func(ctx context.Context, declaresSignals bool) error
+	checkChanges      func(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) error
 	needed            Needed
 }
 
@@ -74,6 +77,7 @@ func New(cfg Config) (*Deployer, *Manager, error) {
 	return &Deployer{
 		store: cfg.Store, code: cfg.Cache, modules: mods, changed: cfg.Changed, peers: cfg.Peers, log: log,
 		admit: cfg.Admit, admitIntegrations: cfg.AdmitIntegrations, admitWorkflows: cfg.AdmitWorkflows, needed: cfg.Needed,
+		checkChanges: cfg.Check,
 	}, m, nil
 }
 
@@ -217,6 +221,11 @@ func (d *Deployer) activate(ctx context.Context, req Request, pkgs []odb.Package
 		}
 		if err := odb.CheckGrowth(snap, changes); err != nil {
 			return Result{}, err
+		}
+		if d.checkChanges != nil {
+			if err := d.checkChanges(ctx, snap, changes); err != nil {
+				return Result{}, err
+			}
 		}
 		res.Revision = snap.Revision()
 		if len(changes) > 0 {

@@ -19,7 +19,7 @@ type owner struct {
 func ownerOf(snap *odb.Snapshot, service odb.Definition) owner {
 	o := owner{Service: service.ID, Revision: snap.Revision()}
 	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
-		if d.S.Service == service.Name {
+		if slices.Contains(d.S.Services(), service.Name) {
 			o.Triggers = append(o.Triggers, d.ID)
 		}
 	}

@@ -53,6 +53,9 @@ func (l *Ledger) Settle(ctx context.Context, in api.OnceDecision) (Decision, err
 	if err != nil {
 		return Decision{}, err
 	}
+	if isToolCall(o.Key) {
+		return l.settleToolCall(ctx, in, o, result.Bytes())
+	}
 	if o.State == odb.OnceDone && in.Force && !isWrite(o.Key) {
 		return l.replaceResult(ctx, o, result.Bytes())
 	}

@@ -21,6 +21,8 @@ import (
 type Store interface {
 	odb.OnceRecords
 	odb.Marks
+	// RenewOnce extends a claim; see [odb.Onces].
+	RenewOnce(ctx context.Context, o odb.Once, ttl time.Duration) error
 }
 
 // Config holds the dependencies of a [Ledger]. All except Secrets and AdmitMails are required.

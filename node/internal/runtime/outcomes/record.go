@@ -95,6 +95,8 @@ type details struct {
 
 	LastMail string `json:"last_mail,omitempty"` // see [Tracker.markCorrection]
 
+	Idempotent bool `json:"idempotent,omitempty"` // see [ToolCall.Idempotent]
+
 	// Of a device write; absent in the records of earlier releases.
 	Journal  string   `json:"journal,omitempty"`
 	Once     string   `json:"once,omitempty"` // the key of the incomplete operation that it is part of
@@ -129,7 +131,7 @@ func detailsOf(o odb.Once) (d details) {
 }
 
 func isGenerated(key string) bool {
-	return isWrite(key) || isMail(key) || strings.HasPrefix(key, retainedPrefix)
+	return isWrite(key) || isMail(key) || isToolCall(key) || strings.HasPrefix(key, retainedPrefix)
 }
 
 func isMail(key string) bool { return strings.HasPrefix(key, mailPrefix) }

@@ -3,6 +3,7 @@ package outcomes
 import (
 	"bytes"
 	"context"
+	"errors"
 	"math"
 	"slices"
 
@@ -16,11 +17,14 @@ func (l *Ledger) confidentialRecords(ctx context.Context) ([]odb.Once, error) {
 	if err != nil {
 		return nil, err
 	}
-	all = slices.DeleteFunc(all, func(o odb.Once) bool { return isWrite(o.Key) })
-	err = l.scan(ctx, writePrefix, "", func(o odb.Once) bool {
-		all = append(all, o)
+	all = slices.DeleteFunc(all, func(o odb.Once) bool { return isWrite(o.Key) || isToolCall(o.Key) })
+	add := func(o odb.Once) bool {
+		if expired := isToolCall(o.Key) && o.State == odb.OnceDone && o.Left <= 0; !expired {
+			all = append(all, o)
+		}
 		return true
-	})
+	}
+	err = errors.Join(l.scan(ctx, writePrefix, "", add), l.scan(ctx, toolPrefix, "", add))
 	return all, err
 }
 

@@ -178,8 +178,10 @@ func (t *Tracker) describeLost(ctx context.Context, key string, known details, f
 	}
 }
 
-func (t *Tracker) businessKeys() (keys []api.BusinessKey) {
-	all := t.root.Keys()
+func (t *Tracker) businessKeys() []api.BusinessKey { return businessKeysOf(t.root) }
+
+func businessKeysOf(c *service.Call) (keys []api.BusinessKey) {
+	all := c.Keys()
 	for _, k := range all[:min(len(all), maxListed)] {
 		keys = append(keys, api.BusinessKey(k))
 	}

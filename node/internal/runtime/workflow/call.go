@@ -19,6 +19,7 @@ func (r *run) message(s *step) *service.Message {
 // newCall returns the root call for an attempt. It shares nothing with r that changes.
 func (m *Runner) newCall(r *run, s *step) *service.Call {
 	c := &service.Call{CID: s.CID, Service: s.Service, Channel: Transport, Input: s.Input, Message: r.message(s)}
+	c.Identity.Agent.Caller = r.Agent
 	if r.Confirm {
 		m.confirmed.Store(c, true)
 	}

@@ -117,6 +117,7 @@ func (r *run) newChild(e *event, hash string) *run {
 		Format:      formatPatterns,
 		CID:         r.CID,
 		Origin:      r.Origin,
+		Agent:       r.Agent,
 		Rule:        r.Rule,
 		Keys:        r.Keys,
 		InputDigest: digest(string(e.Input)),

@@ -123,6 +123,9 @@ func (m *Runner) startedBefore(ctx context.Context, c *service.Call, id *string)
 			return nil, odb.Errorf(odb.Unavailable, "read run", out.ID, "%w", err)
 		}
 		if r.Workflow == c.Service || !r.Started.After(names[name]) {
+			if err := r.checkOwner(c); err != nil {
+				return nil, err
+			}
 			out.Workflow, out.State, out.InputDiffers = r.Workflow, r.State, r.InputDigest != digest(string(c.Input))
 			outcomes.Of(c).UseID(digest(name, out.ID))
 			return out, nil

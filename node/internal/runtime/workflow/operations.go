@@ -94,6 +94,9 @@ func (m *Runner) start(ctx context.Context, c *service.Call, id string) (started
 		out.Started = true
 		return out, err
 	}
+	if err := old.checkOwner(c); err != nil {
+		return out, err
+	}
 	if out.State, out.InputDiffers = old.State, old.InputDigest != digest(string(c.Input)); out.InputDiffers {
 		m.log.WarnContext(ctx, "ignored a start with another input, because a run with its ID exists", "workflow", c.Service, "run", id, "cid", c.CID)
 	}
@@ -110,7 +113,7 @@ func (m *Runner) blankRun(workflow, id string) *run {
 func (m *Runner) newRun(c *service.Call, id string) *run {
 	r := m.blankRun(c.Service, id)
 	r.Hash, r.CID, r.InputDigest = c.Version(), c.CID, digest(string(c.Input))
-	r.Origin = m.originOf(c)
+	r.Origin, r.Agent = m.originOf(c), c.Agent().Caller
 	r.OnceTracked = true
 	m.addRule(r, r.Origin)
 	_, r.Confirm = m.confirmed.Load(c.Root()) // the restore may have removed this run
@@ -189,6 +192,7 @@ func (m *Runner) signalFrom(ctx context.Context, c *service.Call, to api.Workflo
 	if err := cmp.Or(checkName("the run's ID", to.ID), checkSignal(e)); err != nil {
 		return out, err
 	}
+	e.Key = markSignalID(c, e.Key)
 	tracker, retainedID := outcomes.Of(c), retainedSignalID(digest(to.Workflow, to.ID), e)
 	if out.Duplicate, err = tracker.RetainsID(ctx, retainedID); err != nil {
 		return out, odb.Errorf(odb.Unavailable, "read run", to.ID, "%w", err)
@@ -199,7 +203,9 @@ func (m *Runner) signalFrom(ctx context.Context, c *service.Call, to api.Workflo
 				m.addRule(r, m.originOf(c))
 			}
 			signal := e
-			signal.Key = r.signalID(e, former)
+			if !isFromAgent(e) { // no earlier release has served an agent
+				signal.Key = r.signalID(e, former)
+			}
 			out, err = m.receive(ctx, r, signal, to.Version)
 			return err
 		})
@@ -229,6 +235,10 @@ func operationError(what string, err error) *service.Error {
 		e.Code = codeNotFound
 	case errors.Is(err, errFinished):
 		e.Code, e.Status = codeFinished, http.StatusConflict
+	case errors.Is(err, errApprovalRequired):
+		e.Code, e.Status = CodeApprovalRequired, http.StatusForbidden
+	case errors.Is(err, errRunTaken):
+		e.Code, e.Status = CodeRunTaken, http.StatusConflict
 	case conflict:
 		e.Code, e.Status = codeConflict, http.StatusConflict
 	case tooLarge:

@@ -27,6 +27,15 @@ type progress struct {
 	Updated  time.Time          `json:"updated"`
 }
 
+// loadCurrent loads a started run, and follows its moves.
+func (m *Runner) loadCurrent(ctx context.Context, workflow, id string) (*run, error) {
+	r, err := m.loadStarted(ctx, digest(workflow, id))
+	for moves := 0; err == nil && r.MovedTo != "" && moves < maxMoves; moves++ {
+		r, err = m.loadStarted(ctx, digest(r.MovedTo, id))
+	}
+	return r, err
+}
+
 // opRead returns a run's progress, or null if it has not started or was deleted.
 func (m *Runner) opRead(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
 	const what = "cannot read the run"
@@ -34,10 +43,7 @@ func (m *Runner) opRead(ctx context.Context, c *service.Call, args json.RawMessa
 	if err := service.DecodeArgs("workflow.read", args, &a); err != nil {
 		return nil, err
 	}
-	r, err := m.loadStarted(ctx, digest(a.Workflow, a.Run))
-	for moves := 0; err == nil && r.MovedTo != "" && moves < maxMoves; moves++ {
-		r, err = m.loadStarted(ctx, digest(r.MovedTo, a.Run))
-	}
+	r, err := m.loadCurrent(ctx, a.Workflow, a.Run)
 	if odb.KindOf(err) == odb.NotFound {
 		return json.RawMessage("null"), nil
 	} else if err != nil {

@@ -22,6 +22,9 @@ type invalidSignalError struct{ error }
 // receive adds a signal from a service or an operator to a run. version is the run's version that the sender has
 // seen, or 0.
 func (m *Runner) receive(ctx context.Context, r *run, e api.WorkflowEvent, version int64) (receipt, error) {
+	if err := r.checkSender(e); err != nil {
+		return receipt{}, err
+	}
 	if r.Early {
 		if err := m.makeRoomForEarly(r, e); err != nil {
 			return receipt{}, err

@@ -86,6 +86,7 @@ type head struct {
 	Format       int               `json:"format"`
 	CID          string            `json:"cid,omitempty"`
 	Origin       origin            `json:"origin,omitzero"`
+	Agent        string            `json:"agent,omitempty"` // see [service.Agent.Caller]
 	Rule         api.ContentRule   `json:"rule,omitzero"`
 	Keys         []api.BusinessKey `json:"keys,omitempty"`
 	InputDigest  string            `json:"input_digest,omitempty"`

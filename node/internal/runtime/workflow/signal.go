@@ -51,7 +51,7 @@ func (r *run) resolveWait(expired bool) {
 	names, consumed := r.awaits(), r.referenced()
 	for i, e := range r.events {
 		switch {
-		case e.Kind != kindSignal || consumed[i] || !slices.Contains(names, e.Name):
+		case e.Kind != kindSignal || consumed[i] || !slices.Contains(names, e.Name) || !r.mayConsume(e.WorkflowEvent):
 		case r.Wait.Ref == 0:
 			r.Wait.Ref, r.Wait.Signal, r.Wait.By = i, e.Name, e.By
 		case r.question() != "":

@@ -17,7 +17,7 @@ func specWithInherited(snap *odb.Snapshot, spec *odb.ChannelSpec) *odb.ChannelSp
 	own := &queue.Messages
 	redacts := len(odb.MonitoringOf(snap).Messages.Redact) > 0
 	for _, source := range odb.Each[*odb.ChannelSpec](snap) {
-		if model.QueueOf(source.S) != "" || packageOf(snap, source.S) != packageOf(snap, spec) {
+		if model.QueueOf(source.S) != "" || !callsPackage(snap, source.S, packageOf(snap, spec.Service)) {
 			continue
 		}
 		from := source.S.Messages
@@ -39,9 +39,13 @@ func inherited(own, source string) string {
 	return own
 }
 
-func packageOf(snap *odb.Snapshot, channel *odb.ChannelSpec) string {
-	if service, ok := odb.Find[*odb.ServiceSpec](snap, "service", channel.Service); ok {
+func callsPackage(snap *odb.Snapshot, channel *odb.ChannelSpec, name string) bool {
+	return slices.ContainsFunc(channel.Services(), func(service string) bool { return packageOf(snap, service) == name })
+}
+
+func packageOf(snap *odb.Snapshot, name string) string {
+	if service, ok := odb.Find[*odb.ServiceSpec](snap, "service", name); ok {
 		return service.Package
 	}
-	return "service/" + channel.Service // no package has such a name
+	return "service/" + name // no package has such a name
 }

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/soap"
+	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/library"
 	"signalbox.internal/odb"
 )
@@ -33,6 +34,7 @@ type endpoint struct {
 	limiter  *limiter   // nil without a rate limit
 	bodies   *payload.Rules
 	soap     *soap.Server // nil unless body is soap
+	mcp      *mcp.Server  // nil unless body is mcp
 	xmlOut   library.XMLFormat
 	maxBody  int64
 	timeout  time.Duration
@@ -139,10 +141,14 @@ func newCORS(s *odb.ChannelSpec) *cors.Cors {
 	case http.MethodGet:
 		methods = append(methods, http.MethodHead)
 	}
+	headers := s.CORS.Headers
+	if s.Body == odb.BodyMCP {
+		headers = slices.Concat(headers, mcpHeaders)
+	}
 	return cors.New(cors.Options{
 		AllowedOrigins:   s.CORS.Origins,
 		AllowedMethods:   methods,
-		AllowedHeaders:   slices.Concat(s.CORS.Headers, []string{"Accept", "Content-Type", "X-Requested-With", "X-Correlation-ID", "Traceparent", "Tracestate"}),
+		AllowedHeaders:   slices.Concat(headers, []string{"Accept", "Content-Type", "X-Requested-With", "X-Correlation-ID", "Traceparent", "Tracestate"}),
 		ExposedHeaders:   slices.Concat(s.CORS.Expose, []string{"X-Correlation-ID"}),
 		AllowCredentials: s.CORS.Credentials,
 		MaxAge:           int(s.CORS.MaxAge.Std() / time.Second),

@@ -69,7 +69,9 @@ func (m *Manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if e == nil {
-		m.unmatched(w, r, routes, parts)
+		if !m.serveResourceMetadata(w, r, routes) {
+			m.unmatched(w, r, routes, parts)
+		}
 		return
 	}
 	now := m.now()
@@ -122,6 +124,10 @@ func (x *exchange) serve(ctx context.Context, parts []string) {
 	}
 	if x.e.spec.Upgrade == odb.UpgradeWebSocket {
 		x.upgrade(ctx, parts)
+		return
+	}
+	if x.e.mcp != nil {
+		x.serveMCP(ctx, parts)
 		return
 	}
 	if x.e.soap != nil {

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/internal/payload/soap"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -57,6 +58,8 @@ type Config struct {
 	// Deliveries records the signed deliveries of synchronous channels. All signed channels require it.
 	Deliveries Deliveries
 	Node       string // this node's name in those records
+	// MCP is required for channels with body=mcp.
+	MCP mcp.Config
 	// Takes reports whether the node accepts work. While it does not, WebSocket connections are
 	// closed. nil means that it always does.
 	Takes func() bool
@@ -96,6 +99,7 @@ type Manager struct {
 	deliveries Deliveries
 	node       string
 	mixed      func() bool
+	mcp        mcp.Config
 }
 
 // routes are the channels in force: never changed, replaced whole.
@@ -104,6 +108,7 @@ type routes struct {
 	byID map[string]*endpoint
 
 	controls map[string]odb.ChannelControl
+	snapshot *odb.Snapshot
 }
 
 // New returns a manager without channels.
@@ -119,7 +124,7 @@ func New(cfg Config) (*Manager, error) {
 	m := &Manager{
 		invoker: cfg.Invoker, services: cfg.Services, security: cfg.Security, observer: cfg.Observer, tracer: cfg.Tracer, samples: cfg.Samples,
 		log:   cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
-		takes: cfg.Takes, work: cfg.Work, sockets: newSocketSet(), deliveries: cfg.Deliveries, node: cfg.Node, mixed: cfg.Mixed,
+		takes: cfg.Takes, work: cfg.Work, sockets: newSocketSet(), deliveries: cfg.Deliveries, node: cfg.Node, mixed: cfg.Mixed, mcp: cfg.MCP,
 		backlog: cfg.Backlog, spool: cfg.Spool, now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),
 	}
 	if m.now == nil {
@@ -141,7 +146,7 @@ func New(cfg Config) (*Manager, error) {
 func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	old, next := m.routes.Load(), &routes{byID: map[string]*endpoint{}, controls: snap.ChannelControls()}
+	old, next := m.routes.Load(), &routes{byID: map[string]*endpoint{}, controls: snap.ChannelControls(), snapshot: snap}
 	var problems []odb.Problem
 	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
 		if !d.S.Enabled || d.S.Transport != odb.TransportHTTP {
@@ -151,6 +156,9 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 		e, err := prev, error(nil)
 		if prev == nil || prev.name != d.Name || !bytes.Equal(prev.raw, d.Spec) {
 			e, err = newEndpoint(d, prev)
+			if err == nil && d.S.Body == odb.BodyMCP {
+				e.mcp = mcp.NewServer(&m.mcp, d)
+			}
 		}
 		if err == nil {
 			err = next.add(e)
@@ -159,6 +167,7 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 			m.warnMaxBody(ctx, e)
 		}
 		if err == nil {
+			problems = append(problems, e.toolProblems()...)
 			continue
 		}
 		m.log.WarnContext(ctx, "cannot apply channel", "channel", d.Name, "error", err)

@@ -124,7 +124,7 @@ var untold = map[string]bool{
 	service.CodeInternal: true, service.CodeOutput: true, service.CodeDepth: true, service.CodeMemory: true,
 	service.CodeStack: true, service.CodeOperation: true, service.CodeArguments: true,
 	service.CodeNoOut: true, service.CodeSQL: true, service.CodeNotAllow: true, service.CodeNotFound: true,
-	service.CodeBlobNotFound: true, service.CodeBlobRead: true,
+	service.CodeBlobNotFound: true, service.CodeBlobRead: true, service.CodeReadOnly: true,
 }
 
 // serviceProblem turns a service's error into an answer: what the service said

@@ -95,6 +95,8 @@ func (o Options) check(snap *odb.Snapshot) error {
 			return odb.Errorf(odb.NotFound, "describe", "channel/"+name, "the channel does not exist; signalbox list channel shows all channels")
 		case spec.Transport != odb.TransportHTTP:
 			return odb.Errorf(odb.Invalid, "describe", "channel/"+name, "its transport is %s; OpenAPI describes only HTTP channels", spec.Transport)
+		case spec.Body == odb.BodyMCP:
+			return odb.Errorf(odb.Invalid, "describe", "channel/"+name, "it has body=mcp; clients read its tools with tools/list")
 		case !spec.Enabled:
 			return odb.Errorf(odb.Invalid, "describe", "channel/"+name, "the channel is disabled")
 		}
@@ -109,7 +111,7 @@ func (g *generator) routes() (all []route) {
 	ids := map[string]bool{}
 	for _, d := range odb.Each[*odb.ChannelSpec](g.snap) {
 		pattern, err := odb.ParsePattern(d.S.Path)
-		if !d.S.Enabled || d.S.Transport != odb.TransportHTTP || err != nil {
+		if !d.S.Enabled || d.S.Transport != odb.TransportHTTP || d.S.Body == odb.BodyMCP || err != nil {
 			continue
 		}
 		if d.S.Method != "ANY" {

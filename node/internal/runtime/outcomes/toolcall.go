@@ -1,0 +1,214 @@
+package outcomes
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/backoff"
+)
+
+const (
+	toolPrefix = ReservedPrefix + "tool/"
+
+	// MaxToolResult is the size in bytes of the largest result that is stored. Its record is encoded twice.
+	MaxToolResult = 512 << 10
+
+	// toolClaimTTL is how long after its last renewal a call counts as interrupted.
+	toolClaimTTL = 10 * time.Second
+)
+
+// The reasons why a tool call is not started.
+var (
+	ErrOtherArguments = errors.New("its ID was used with other arguments")
+	ErrStillRunning   = errors.New("an earlier call with its ID is still running")
+	ErrUnknownOutcome = errors.New("the outcome of an earlier call with its ID is unknown")
+	ErrNotReleased    = errors.New("no operator has released it")
+)
+
+// ToolCall is an attempt at a call of an MCP tool that must not take effect twice.
+type ToolCall struct {
+	// Call has the identity under which it is recorded. If it has a RepeatID, it is a resend, which starts only
+	// after a release.
+	Call *service.Call
+	// Arguments is a digest. An empty one matches all others.
+	Arguments string
+	// Idempotent means that it may start again after an attempt with an unknown outcome.
+	Idempotent bool
+}
+
+// ToolResult is how a tool call has ended. It is empty if the result is not available.
+type ToolResult struct {
+	Output  []byte `json:"output,omitempty"`
+	Failure []byte `json:"failure,omitempty"`
+}
+
+// ToolClaim is the right to run a tool call. Its holder must call one of its methods, once.
+type ToolClaim struct {
+	ledger   *Ledger
+	call     *service.Call
+	record   odb.Once
+	details  details
+	doubtful bool // an earlier attempt may have taken effect
+	stop     func()
+}
+
+func isToolCall(key string) bool { return strings.HasPrefix(key, toolPrefix) }
+
+// BeginToolCall returns either a claim or the result of an earlier attempt. It waits for a running one until ctx
+// ends. After an error, the call must not run.
+func (l *Ledger) BeginToolCall(ctx context.Context, t ToolCall) (*ToolClaim, ToolResult, error) {
+	if admitted, err := l.admitEncryption(ctx); !admitted {
+		return nil, ToolResult{}, cmp.Or(err, errors.New("a member of the cluster cannot read encrypted records"))
+	}
+	key := toolPrefix + t.Call.RequestID()
+	for attempt := 0; ; attempt++ {
+		claim, result, err := l.tryToolCall(ctx, key, t)
+		if !errors.Is(err, ErrStillRunning) && odb.KindOf(err) != odb.Conflict {
+			if attempt > 0 && err != nil && ctx.Err() != nil {
+				err = ErrStillRunning
+			}
+			return claim, result, err
+		}
+		if !backoff.Sleep(ctx, backoff.Policy{First: 10 * time.Millisecond, Max: 500 * time.Millisecond}.Delay(attempt)) {
+			return nil, ToolResult{}, ErrStillRunning
+		}
+	}
+}
+
+func (l *Ledger) tryToolCall(ctx context.Context, key string, t ToolCall) (*ToolClaim, ToolResult, error) {
+	o, err := l.read(ctx, key)
+	if err != nil {
+		return nil, ToolResult{}, err
+	}
+	resent := t.Call.RepeatID != ""
+	if o.State == "" || o.State == odb.OnceDone && o.Left <= 0 {
+		if released := o.State == odb.OnceDone && len(o.Answer) == 0; resent && !released {
+			return nil, ToolResult{}, ErrNotReleased
+		}
+		claim, err := l.claimToolCall(ctx, key, t, o)
+		return claim, ToolResult{}, err
+	}
+	d := detailsOf(o)
+	l.decrypt(ctx, &d)
+	switch {
+	case d.Encrypted != nil:
+		return nil, ToolResult{}, fmt.Errorf("decrypt the record %s: this node lacks its key", key)
+	case d.Value != "" && t.Arguments != "" && d.Value != t.Arguments:
+		return nil, ToolResult{}, ErrOtherArguments
+	case o.State == odb.OnceDone:
+		return nil, d.Tool, nil
+	case o.State == odb.OnceBegun:
+		return nil, ToolResult{}, ErrStillRunning
+	case !d.Idempotent || !t.Idempotent || resent:
+		return nil, ToolResult{}, ErrUnknownOutcome
+	}
+	claim, err := l.claimToolCall(ctx, key, t, o)
+	return claim, ToolResult{}, err
+}
+
+// claimToolCall replaces a record, which can be empty, with a claim. The claim has all that an operator needs
+// if the node fails.
+func (l *Ledger) claimToolCall(ctx context.Context, key string, t ToolCall, old odb.Once) (*ToolClaim, error) {
+	c := &ToolClaim{ledger: l, call: t.Call, doubtful: old.State == odb.OnceLost, stop: func() {}}
+	c.details = details{At: l.cfg.Now(), Idempotent: t.Idempotent}
+	c.details.Value, c.details.Keys = t.Arguments, businessKeysOf(t.Call)
+	c.record = odb.Once{Key: key, Holder: Holder(l.cfg.Node, t.Call), State: odb.OnceBegun, Left: toolClaimTTL, Answer: c.details.encode()}
+	change := odb.OnceChange{To: c.record, Holders: []string{c.record.Holder}}
+	if old.State != "" {
+		change = odb.OnceChange{To: c.record, From: &old}
+	}
+	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), toolClaimTTL) // a disconnect must not orphan the claim
+	defer cancel()
+	if err := l.change(limited, change); err != nil {
+		if odb.KindOf(err) != odb.Conflict {
+			c.Abandon(ctx) // the ODB may have stored it
+		}
+		return nil, err
+	}
+	renewing, stop := context.WithCancel(context.WithoutCancel(ctx))
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		for backoff.Sleep(renewing, toolClaimTTL/4) {
+			_ = l.cfg.Store.RenewOnce(renewing, c.record, toolClaimTTL) // meanwhile, others see an unknown outcome
+		}
+	}()
+	c.stop = func() { stop(); <-stopped }
+	return c, nil
+}
+
+// Complete stores the result for [DefaultKeep]. One that is too large is omitted.
+func (c *ToolClaim) Complete(ctx context.Context, result ToolResult) {
+	if len(result.Output)+len(result.Failure) <= MaxToolResult {
+		c.details.Tool = result
+	}
+	c.details.At, c.details.Keys = c.ledger.cfg.Now(), nil
+	c.record.Left = DefaultKeep
+	c.end(ctx, odb.OnceDone)
+}
+
+// Abandon records that the attempt had no effect, so that the call may run again.
+func (c *ToolClaim) Abandon(ctx context.Context) {
+	if c.doubtful {
+		c.end(ctx, odb.OnceLost)
+		return
+	}
+	c.end(ctx, "")
+}
+
+// Lose records that the attempt has failed after a possible effect. The call does not run again unless an operator
+// releases it.
+func (c *ToolClaim) Lose(ctx context.Context) {
+	call := c.call
+	c.details.Connection, c.details.Keys = call.AffectedConnection(), businessKeysOf(call)
+	c.details.addMessage(messageRef{
+		Identity: digest(call.Identity.Channel, call.RequestID()),
+		CID:      cmp.Or(call.RepeatID, call.CID),
+		Service:  call.Service,
+		Resend:   true,
+		Request:  call.Identity.ID,
+	})
+	c.end(ctx, odb.OnceLost)
+}
+
+// end stores the final state, in the outbox if the ODB is unavailable.
+func (c *ToolClaim) end(ctx context.Context, state odb.OnceState) {
+	c.stop()
+	to := c.record
+	to.State, to.Answer = state, c.details.encode()
+	if state == "" {
+		to.Answer = nil
+	}
+	if !c.ledger.put(ctx, odb.OnceChange{To: to, Holders: []string{to.Holder}}, false) && state != "" {
+		c.ledger.cfg.Log.WarnContext(ctx, "a tool call has ended after its claim had expired and was replaced; check the remote system for a duplicate",
+			"key", to.Key, "cid", c.call.CID)
+	}
+}
+
+// settleToolCall stores the result that an operator has given for o. With null, the result is not available.
+func (l *Ledger) settleToolCall(ctx context.Context, in api.OnceDecision, o odb.Once, result []byte) (Decision, error) {
+	const op = "settle"
+	if o.State == odb.OnceDone && !in.Force {
+		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "it has already completed, or another operator has settled or released it")
+	}
+	if len(result) > MaxToolResult {
+		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "the result of a tool call can have at most 512 KiB")
+	}
+	old := detailsOf(o)
+	l.decrypt(ctx, &old)
+	settled := details{At: l.cfg.Now()}
+	settled.Value = old.Value
+	if string(result) != "null" {
+		settled.Tool.Output = result
+	}
+	to := l.decided(o)
+	to.Left, to.Answer = DefaultKeep, settled.encode()
+	return Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: old.Messages}, l.commit(ctx, op, in, o, []odb.OnceChange{{From: &o, To: to}})
+}

@@ -1,0 +1,108 @@
+package mcp
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strconv"
+	"unicode/utf8"
+
+	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+)
+
+// Caller identifies who calls a channel. Its fields survive a rename and a new password or token.
+type Caller struct {
+	Security string // the ID of the definition; empty on a public channel
+	Issuer   string
+	Name     string
+	// Anonymous means that the credential names no user, although others share its definition.
+	Anonymous bool
+}
+
+func digest(parts ...string) string {
+	text := make([]byte, 0, 256)
+	for _, part := range parts {
+		text = strconv.AppendInt(text, int64(len(part)), 10)
+		text = append(append(text, ':'), part...)
+	}
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:16])
+}
+
+// call runs a tool with its arguments, which are a JSON object.
+func (s *Server) call(ctx context.Context, r *Request, t *Tool, arguments []byte) outcome {
+	c, readOnly := r.Call, t.Annotations.ReadOnly
+	caller := digest(s.channel.ID, r.Caller.Security, r.Caller.Issuer, r.Caller.Name)
+	c.Service, c.Identity.Agent = t.Service, service.Agent{Caller: caller, ReadOnly: readOnly}
+	switch {
+	case r.Caller.Anonymous && (!readOnly || t.Service == ""):
+		return rejection(http.StatusForbidden, codeAnonymous, "this tool requires a token or certificate that names its user")
+	case t.Service == "":
+		return s.readRun(ctx, caller, arguments)
+	}
+	input, requestID, err := t.split(arguments)
+	c.Input = input
+	if err != nil {
+		return rejection(http.StatusBadRequest, service.CodeInvalid, "%v", err)
+	}
+	if readOnly {
+		output, err := s.cfg.Invoker.Invoke(ctx, c)
+		return outcomeOf(c, t, output, err)
+	}
+	sorted, err := sortMembers(input)
+	if err != nil {
+		return rejection(http.StatusBadRequest, service.CodeInvalid, "the arguments are not valid JSON")
+	}
+	if t.Workflow {
+		c.Input = sorted // a run's default ID depends on the text of its input
+	}
+	c.Identity.ID, c.Identity.Channel, c.Identity.Repeatable = digest(caller, t.Service, requestID), s.channel.ID, true
+	c.Exchange.Track(trace.Key{Name: requestIDName, Value: requestID})
+	return s.cfg.callOnce(ctx, c, t, digest(string(sorted)))
+}
+
+// split separates the service's input from the request ID. The input's values retain their text.
+func (t *Tool) split(arguments []byte) (input []byte, requestID string, err error) {
+	needsID := !t.Annotations.ReadOnly
+	if !needsID && !t.wrapsInput {
+		return arguments, "", nil
+	}
+	wrapped, rest := []byte("null"), []byte("{")
+	ordered.Members(arguments, func(name string, value json.RawMessage) {
+		switch {
+		case needsID && name == requestIDName:
+			requestID, _ = ordered.Text(value)
+		case t.wrapsInput && name == inputName:
+			wrapped = value
+		case t.wrapsInput:
+			err = errors.New(strconv.Quote(name[:min(len(name), maxRequestID)]) + " is not an argument of this tool; its data belongs in " + inputName)
+		default:
+			if len(rest) > 1 {
+				rest = append(rest, ',')
+			}
+			rest = append(append(ordered.AppendText(rest, name), ':'), value...)
+		}
+	})
+	input = append(rest, '}') //nolint:gocritic // rest is not used again
+	if t.wrapsInput {
+		input = wrapped
+	}
+	if needsID && (requestID == "" || utf8.RuneCountInString(requestID) > maxRequestID) {
+		err = errors.New(requestIDName + ": is required, and must be a string of 1 to 200 characters that is unique for this action, such as a UUID")
+	}
+	return input, requestID, err
+}
+
+// sortMembers returns the same text for values that differ only in spacing, escapes and the order of members.
+func sortMembers(value []byte) ([]byte, error) {
+	tree, err := ordered.DecodeMaps(value)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(tree)
+}

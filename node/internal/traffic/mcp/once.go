@@ -1,0 +1,140 @@
+package mcp
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"sync/atomic"
+
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/service"
+)
+
+// Invoker calls services; [*service.Invoker] implements it.
+type Invoker interface {
+	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
+}
+
+// Ledger records the calls of tools that write; [*outcomes.Ledger] implements it.
+type Ledger interface {
+	BeginToolCall(ctx context.Context, t outcomes.ToolCall) (*outcomes.ToolClaim, outcomes.ToolResult, error)
+}
+
+// storedFailure is a rejection that followed an effect, and is therefore final.
+type storedFailure struct {
+	Status int    `json:"status"`
+	Code   string `json:"code"`
+	Text   string `json:"text"`
+}
+
+// callOnce runs a call unless an earlier attempt may have taken effect. arguments is a digest.
+func (cfg *Config) callOnce(ctx context.Context, c *service.Call, t *Tool, arguments string) outcome {
+	waiting := ctx
+	if !c.Deadline.IsZero() {
+		var cancel context.CancelFunc
+		waiting, cancel = context.WithDeadline(ctx, c.Deadline)
+		defer cancel()
+	}
+	claim, earlier, err := cfg.Ledger.BeginToolCall(waiting, outcomes.ToolCall{Call: c, Arguments: arguments, Idempotent: t.Workflow})
+	switch {
+	case err != nil:
+		return notStarted(err)
+	case claim == nil:
+		return replay(earlier)
+	}
+	o, effect, certain := cfg.attempt(ctx, c, t)
+	switch {
+	case o.err == nil:
+		claim.Complete(ctx, outcomes.ToolResult{Output: o.output})
+	case !effect:
+		claim.Abandon(ctx)
+	case certain && isReadable(o.status(), o.err.Code):
+		failure, _ := json.Marshal(storedFailure{o.status(), o.err.Code, o.text}) //nolint:errcheck // plain values
+		claim.Complete(ctx, outcomes.ToolResult{Failure: failure})
+	case t.Workflow:
+		claim.Lose(ctx)
+		o.text += ". Repeat it with the same request_id."
+	default:
+		claim.Lose(ctx)
+		o.text += ". " + doNotRepeat
+	}
+	return o
+}
+
+// attempt runs a call to its end, even if the client disconnects. It reports whether the call may have had an
+// effect, and whether all of its effects were confirmed.
+func (cfg *Config) attempt(request context.Context, c *service.Call, t *Tool) (o outcome, effect, certain bool) {
+	ctx, cancel := context.WithCancelCause(context.WithoutCancel(request))
+	defer cancel(nil)
+	defer context.AfterFunc(request, func() {
+		if cause := context.Cause(request); errors.Is(cause, http.ErrServerClosed) {
+			cancel(cause)
+		}
+	})()
+	var changedState atomic.Bool
+	watched, sockets := outcomes.WatchSockets(context.WithValue(ctx, stateWatchKey{}, &changedState))
+	happened := c.WatchEffects()
+	info, _ := cfg.Services.Get(c.Service)
+
+	output, err := cfg.Invoker.Invoke(watched, c)
+	o = outcomeOf(c, t, output, err)
+	if o.err == nil || !c.Begun() {
+		return o, c.Begun(), true
+	}
+	// TypeScript reaches other systems only through the node, so an interruption alone is harmless.
+	harmless := info.Engine == "typescript" && (o.err.Code == service.CodeTimeout || o.err.Code == service.CodeCanceled)
+	uncertain := c.HasUnknownEffect() || o.err.Unconfirmed() || service.OutcomeUnknown(o.err) && !harmless
+	return o, uncertain || happened() || sockets.Used() || changedState.Load(), !uncertain
+}
+
+func notStarted(err error) outcome {
+	const conflict = http.StatusConflict
+	switch {
+	case errors.Is(err, outcomes.ErrOtherArguments):
+		return rejection(conflict, codeOtherArguments, "this request_id was already used with other arguments, so nothing was done; "+
+			"send the original arguments to get their result, or a new request_id for a different action")
+	case errors.Is(err, outcomes.ErrStillRunning):
+		return rejection(conflict, codeRunning, "the call with this request_id is still running; repeat it later with the same request_id")
+	case errors.Is(err, outcomes.ErrUnknownOutcome):
+		return rejection(conflict, codeUnknownOutcome, "the call with this request_id was interrupted. %s", doNotRepeat)
+	case errors.Is(err, outcomes.ErrNotReleased):
+		return rejection(conflict, codeNotResent, "the service was not called, because the agent may have repeated this tool call under another request_id; "+
+			"let the agent repeat it, and discard this message")
+	}
+	return unavailable(err)
+}
+
+// replay returns the outcome of the first call.
+func replay(stored outcomes.ToolResult) outcome {
+	var failure storedFailure
+	switch {
+	case stored.Output != nil:
+		return outcome{output: stored.Output}
+	case json.Unmarshal(stored.Failure, &failure) == nil:
+		return outcome{err: service.Errorf(failure.Status, failure.Code, "the first call with this request_id was rejected after it had written data"), text: failure.Text}
+	}
+	return rejection(http.StatusConflict, codeNoResult, "the call with this request_id has taken effect, but its result was not stored; do not repeat it")
+}
+
+// Resender is the [Invoker] of resends. For the call of a tool that writes, it returns the stored result, and calls the
+// service only if an operator has released the call.
+type Resender Config
+
+// Invoke implements [Invoker].
+func (r Resender) Invoke(ctx context.Context, c *service.Call) ([]byte, error) {
+	if agent := c.Agent(); agent.Caller == "" || agent.ReadOnly || c.HTTP == nil {
+		return r.Invoker.Invoke(ctx, c)
+	}
+	info, _ := r.Services.Get(c.Service)
+	// The log has the input with its defaults, so it cannot be compared with the agent's arguments.
+	o := (*Config)(&r).callOnce(ctx, c, &Tool{Workflow: info.Workflow != nil}, "")
+	if o.err != nil && o.err.Code == codeNoResult {
+		o = outcome{output: []byte("null")}
+	}
+	o.record(c)
+	if o.err != nil {
+		return nil, o.err
+	}
+	return o.output, nil
+}
