@@ -117,11 +117,21 @@ func (a *analysis) addSources(deps *dependencies) {
 		_, was := enabledService(a.before, d.Kind, d.Name)
 		service, is := enabledService(a.after, d.Kind, newName)
 		remains := was && is && !a.deleted[d.Key()]
-		if remains && (affected[d.Key()] || affected[d.Kind+"/"+newName]) {
+		isAffected := affected[d.Key()] || affected[d.Kind+"/"+newName]
+		switch {
+		case !remains || !isAffected:
+		case hasTools(a.before, d.Kind, d.Name) || hasTools(a.after, d.Kind, newName):
+			a.omitSetting(d.Name, d.Key(), "The change affects "+d.Key()+", and the calls of MCP tools are not rehearsed.")
+		default:
 			isCertain := certain[d.Key()] || certain[d.Kind+"/"+newName]
 			a.Sources = append(a.Sources, source{Kind: d.Kind, Name: d.Name, NewName: newName, Service: service, Certain: isCertain})
 		}
 	}
+}
+
+func hasTools(snap *odb.Snapshot, kind, name string) bool {
+	spec, ok := odb.Find[*odb.ChannelSpec](snap, kind, name)
+	return ok && spec.Body == odb.BodyMCP
 }
 
 // addUnreached adds an omission for each affected service that no channel or job calls, and for each changed

@@ -42,6 +42,8 @@ const currentDefinitions = `
 - {kind: channel, name: plain, spec: {path: {var: route}, service: plain}}
 - {kind: channel, name: off, spec: {path: /off, service: order, enabled: false}}
 - {kind: job, name: nightly, spec: {service: computed, interval: 1h}}
+- {kind: service, name: tool, spec: {package: p, hash: HASH}}
+- {kind: channel, name: agents, spec: {method: POST, path: /mcp, body: mcp, mcp: {tools: [{service: tool, read_only: true}]}}}
 `
 
 func plan(t *testing.T, current *odb.Snapshot, yaml string) []odb.PlannedChange {
@@ -66,6 +68,7 @@ func TestScope(t *testing.T) {
 		"nested":   {{Kind: "dictionary", Name: "countries"}},
 		"computed": {{Kind: odb.KindVariable}},
 		"plain":    {},
+		"tool":     {{Kind: "http", Name: "crm"}},
 		"manual":   {{Kind: odb.KindVariable, Name: "rate"}},
 	}
 	set := func(yaml string) []odb.PlannedChange { return plan(t, before, yaml) }
@@ -86,6 +89,7 @@ func TestScope(t *testing.T) {
 		"bound variable":   {set(`{kind: variable, name: route, spec: {value: /new}}`)[:1], "plain nightly", "setting:channel/plain"},
 		"nested code":      {set(`{kind: service, name: nested, spec: {package: p, hash: OTHER}}`), "orders", ""},
 		"no channel":       {set(`{kind: service, name: manual, spec: {package: p, hash: OTHER}}`), "", "setting:service/manual"},
+		"MCP tool":         {set(`{kind: service, name: tool, spec: {package: p, hash: OTHER}}`), "", "setting:channel/agents"},
 		"address":          {set(`{kind: outgoing, name: erp, spec: {url: "http://other.example"}}`), "orders", "setting:outgoing/erp"},
 		"schedule":         {set(`{kind: job, name: nightly, spec: {service: computed, interval: 2h}}`), "nightly", "setting:job/nightly"},
 		"payload":          {set(`{kind: job, name: nightly, spec: {service: computed, interval: 1h, payload: 1}}`), "nightly", ""},
