@@ -83,6 +83,12 @@ func orderWithLines(n int) string {
 func postRate(t *testing.T, traffic, path, body string, d time.Duration) float64 {
 	t.Helper()
 	request := fmt.Appendf(nil, "POST %s HTTP/1.1\r\nHost: bench\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", path, len(body), body)
+	return requestRate(t, traffic, request, d)
+}
+
+// requestRate is postRate for any prepared request.
+func requestRate(t *testing.T, traffic string, request []byte, d time.Duration) float64 {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
 	var done atomic.Int64

@@ -1,0 +1,155 @@
+package services_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+	"path/filepath"
+	"sync"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
+)
+
+func TestMCPRepeatReturnsTheFirstResult(t *testing.T) {
+	t.Parallel()
+	dsn := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
+	a := agentOn(t, nodetest.Start(t, nodetest.Options{Settings: map[string]string{"odb": dsn}}))
+	first := a.succeeds("orders_pay", refundOf("1", "a"), "receipt-")
+	a.succeeds("orders_pay", `{ "request_id": "a", "no": "\u0031" }`, first.text)
+	a.fails("orders_pay", refundOf("2", "a"), "tool.request_id_reused")
+	if got := a.wantCalls("refund")[0].body; got != `{"no":"1"}` {
+		t.Errorf("the service received %s", got)
+	}
+	kittest.WantNoText(t, a.bob().succeeds("orders_pay", refundOf("1", "a")).text, first.text)
+	a.succeeds("orders_pay", refundOf("1", "b"))
+	a.wantCalls("refund refund")
+
+	store := kittest.Must(sqldb.Open(t.Context(), sqldb.Config{DSN: dsn}))(t)
+	defer store.Close()
+	records := kittest.Must(store.ListOnces(t.Context(), odb.OnceQuery{Limit: 10}))(t)
+	if len(records) != 3 {
+		t.Errorf("got %d records, want 3", len(records))
+	}
+	for _, o := range records {
+		if !bytes.Contains(o.Answer, []byte(`"encrypted"`)) || bytes.Contains(o.Answer, []byte(`"output"`)) {
+			t.Errorf("the result is not encrypted: %s", o.Answer)
+		}
+	}
+
+	for _, kind := range [][2]string{{"channel", "agents"}, {"security", "ada"}} {
+		d := kittest.Must(a.API.Definition(t.Context(), kind[0], kind[1]))(t)
+		a.text(a.API.RenameDefinition(t.Context(), d, api.RenameDefinition{Name: "renamed"}))
+	}
+	a.text(a.API.RotateKeys(t.Context(), api.RotateKeys{}))
+	a.succeeds("orders_pay", refundOf("1", "a"), first.text)
+	a.wantCalls("")
+}
+
+func TestMCPConcurrentRepeats(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	arrived, release := a.hold()
+	results := make([]toolResult, 8)
+	var wg sync.WaitGroup
+	for i := range results {
+		wg.Go(func() {
+			var err error
+			if results[i], err = a.tryCall("orders_pay", refundOf("1", "a")); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	<-arrived
+	a.fails("orders_pay", refundOf("2", "a"), "tool.request_id_reused")
+	release()
+	wg.Wait()
+	for _, got := range results {
+		if got.failed || got.text != results[0].text {
+			t.Errorf("got %+v and %+v", results[0], got)
+		}
+	}
+	a.wantCalls("refund")
+}
+
+func TestMCPRepeatAfterAFailure(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	a.fails("orders_pay", `{"no":1,"request_id":"a"}`, "invalid_input")
+	a.on("refund", status(http.StatusPaymentRequired))
+	a.fails("orders_pay", refundOf("1", "a"), "orders.declined")
+	a.succeeds("orders_pay", refundOf("1", "a")) // neither failure had an effect
+	a.wantCalls("refund refund")
+
+	a.on("refund", status(http.StatusCreated))
+	for range 2 {
+		a.fails("orders_pay", refundOf("2", "b"), "orders.unprinted: refunded without a receipt")
+	}
+	a.wantCalls("refund")
+}
+
+// unknownOutcome waits for the only tool call whose outcome is unknown.
+func (a agent) unknownOutcome() (record api.OnceRecord) {
+	a.T.Helper()
+	testkit.Eventually(a.T, "one outcome is unknown", func() bool {
+		list, _ := a.API.OnceRecords(a.T.Context(), api.OnceQuery{Lost: true})
+		if len(list.Items) == 1 {
+			record = list.Items[0]
+		}
+		return record.Key != ""
+	})
+	return record
+}
+
+// loseRefund requests a refund whose response the partner drops.
+func (a agent) loseRefund(no string) api.Message {
+	a.T.Helper()
+	a.on("refund", disconnect)
+	got := a.fails("orders_pay", refundOf(no, no), "It may have taken effect")
+	kittest.WantNoText(a.T, got.text, "127.0.0.1", "partner")
+	a.fails("orders_pay", refundOf(no, no), "tool.outcome_unknown")
+	a.wantCalls("refund")
+	return a.logged(got.cid)
+}
+
+func TestMCPUnknownOutcome(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	a.loseRefund("settled")
+	record := a.unknownOutcome()
+	kittest.WantText(t, kittest.JSON(t, record), `"service":"orders.pay"`, `"connection":"partner"`, `"request_id"`)
+	a.text(a.API.SettleOnce(t.Context(), api.OnceDecision{Key: record.Key, Result: json.RawMessage(`{"receipt":"manual"}`)}))
+	a.succeeds("orders_pay", refundOf("settled", "settled"), `{"receipt":"manual"}`)
+	a.wantCalls("")
+
+	a.loseRefund("released")
+	kittest.WantText(t, a.text(a.API.ReleaseOnce(t.Context(), api.OnceDecision{Key: a.unknownOutcome().Key})), `"outcome":"done"`)
+	a.wantCalls("refund")
+	a.succeeds("orders_pay", refundOf("released", "released"), "receipt-")
+	a.wantCalls("")
+}
+
+// tryResend resends a logged call with both versions of its service, and expects part in each result.
+func (a agent) tryResend(m api.Message, part string) {
+	a.T.Helper()
+	for _, version := range []string{"now", "then"} {
+		kittest.WantText(a.T, a.text(a.API.Resend(a.T.Context(), api.Resend{IDs: []string{m.ID}, Version: version, Key: m.ID + version})), part)
+	}
+}
+
+func TestMCPResendRepeatsNoEffect(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	done := a.logged(a.succeeds("orders_pay", refundOf("1", "a")).cid)
+	a.wantCalls("refund")
+	a.tryResend(done, `"outcome":"done"`)
+	a.tryResend(a.logged(a.fails("orders_pay", `{"no":"2"}`).cid), "let the agent repeat it")
+	a.tryResend(a.logged(a.fails("orders_pay", refundOf("3", "a"), "tool.request_id_reused").cid), `"id"`)
+	a.tryResend(a.loseRefund("4"), "was interrupted")
+	a.wantCalls("")
+}

@@ -1,0 +1,107 @@
+package services_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/tests/kittest"
+)
+
+// readOnlyWork maps the work of a read-only tool to whether the node permits it.
+var readOnlyWork = map[string]bool{
+	`p.get("/order").status`:                            true,
+	`db.query("select count(*) from paid")`:             true,
+	`db.transaction((tx) => tx.query("select 1 as n"))`: true,
+	`ctx.kv.get("a")`:                                   true,
+	`ctx.invoke("orders.status", { no: "1" })`:          true,
+
+	`p.post("/refund")`:                                             false,
+	`p.put("/refund")`:                                              false,
+	`db.exec("insert into paid values (1)")`:                        false,
+	`db.query("insert into paid values (1) returning n")`:           false,
+	`db.query("with a as (select 1) delete from paid")`:             false,
+	`db.exec("drop table paid")`:                                    false,
+	`db.transaction((tx) => tx.exec("insert into paid values(1)"))`: false,
+	`ctx.conn.file("out").write({ path: "new", text: "" })`:         false,
+	`ctx.kv.set("a", 1)`:                                            false,
+	`ctx.publish("orders", 1)`:                                      false,
+	`ctx.once("a", () => 1)`:                                        false,
+	`ctx.invoke("flow", { no: "1" })`:                               false,
+	`ctx.signal("flow", "1", "noted")`:                              false,
+	`ctx.invoke("orders.pay", { no: "1" })`:                         false,
+}
+
+const readOnlyCode = `import { service, t } from "@signalbox/sdk";
+export const work = service({ name: "work", input: t.object({ work: t.string() }), handle(ctx, { work }) {
+  const p = ctx.conn.http("partner"), db = ctx.conn.sql("db");
+  const all: any = { WORK };
+  all[work]();
+  return {};
+} });
+export const nested = service({ name: "nested", handle: (ctx, input) => ctx.invoke("work", input) });
+export const parallel = service({ name: "parallel", handle: (ctx, input) => ctx.parallel([{ service: "work", input }]) });
+export const sql = service({ name: "sql", handle: (ctx, { text, inTransaction }: any) =>
+  inTransaction ? ctx.conn.sql("db").transaction((tx) => tx.query(text)) : ctx.conn.sql("db").query(text) });`
+
+// deployReadOnly offers the services of readOnlyCode as read-only tools. db is the spec of their SQL connection.
+func (a agent) deployReadOnly(db string) {
+	a.T.Helper()
+	var work strings.Builder
+	for body := range readOnlyWork {
+		fmt.Fprintf(&work, "%q: () => %s,\n", body, body)
+	}
+	a.Apply("- {kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}\n- {kind: outgoing, name: db, spec: {type: sql, " + db + "}}")
+	a.Deploy("work", strings.Replace(readOnlyCode, "WORK", work.String(), 1))
+	a.Apply(toolChannel("{service: work, read_only: true}, {service: nested, read_only: true}, "+
+		"{service: parallel, read_only: true}, {service: sql, read_only: true}", ""))
+}
+
+func TestMCPReadOnly(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	a.deployReadOnly(`driver: sqlite, database: paid.sqlite, init: ["create table if not exists paid (n integer)"]`)
+	for work, permitted := range readOnlyWork {
+		for _, tool := range []string{"work", "nested", "parallel"} {
+			got := kittest.Must(a.tryCall(tool, fmt.Sprintf(`{"work":%q}`, work)))(t)
+			if rejected := strings.Contains(got.text, "read_only"); rejected == permitted || permitted && got.failed {
+				t.Errorf("%s through %s: got %s, want permitted=%t", work, tool, got.text, permitted)
+			}
+		}
+	}
+	a.succeeds("sql", `{"text":"select count(*) as n from paid"}`, `"n":0`)
+	a.tryResend(a.logged(a.fails("work", `{"work":"p.post(\"/refund\")"}`).cid), "the tool is read_only")
+	a.wantCalls("")
+	kittest.WantInvoke(t, a.API, "work", `{"work":"p.post(\"/refund\")"}`, "{}")
+	a.wantCalls("refund")
+}
+
+// A query can write through a function, which only the database can see.
+func TestMCPReadOnlyTransactions(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	for driver, c := range map[string]struct {
+		start    func(testing.TB) *testservers.Server
+		function string
+	}{
+		"postgres": {testservers.Postgres, "create function pay() returns int language sql as 'insert into paid values (1) returning n'"},
+		"mysql":    {testservers.MariaDB, "create function pay() returns int deterministic begin insert into paid values (1); return 1; end"},
+	} {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			a, s := newAgent(t), c.start(t)
+			a.deployReadOnly(fmt.Sprintf("driver: %s, host: %s, port: %d, database: %s, username: %s, password: %q, allow: [127.0.0.0/8]",
+				driver, s.Host, s.Port, s.Database, s.User, s.Password))
+			for _, text := range []string{"create table paid (n int)", c.function, "select pay()"} {
+				a.text(a.API.Invoke(t.Context(), "sql", fmt.Appendf(nil, `{"text":%q}`, text), ""))
+			}
+			for _, inTransaction := range []bool{false, true} {
+				a.fails("sql", fmt.Sprintf(`{"text":"select pay()","inTransaction":%t}`, inTransaction), "sql_error: the call failed")
+				a.succeeds("sql", fmt.Sprintf(`{"text":"select count(*) as n from paid","inTransaction":%t}`, inTransaction), `"n":1`)
+			}
+			kittest.WantInvoke(t, a.API, "sql", `{"text":"select pay() as n"}`, `"n":1`) // the pool's connections can write again
+		})
+	}
+}
