@@ -60,7 +60,7 @@
       meaning: No channel matches the path.
     - code: origin_not_allowed
       status: [403]
-      meaning: A web page opened a WebSocket connection, but its origin is not in the channel's `socket.origins`.
+      meaning: A web page opened a WebSocket connection, but its origin is not in the channel's `socket.origins`. Or it called an MCP channel, and its origin is not in `cors.origins`.
     - code: too_many_connections
       status: [503]
       meaning: The node has reached the channel's `socket.max_connections`.
@@ -85,6 +85,42 @@
     - code: unsupported_media_type
       status: [415]
       meaning: The channel does not accept the request's content type, character set or content encoding.
+
+- title: MCP tools
+  intro: A tool of an [MCP channel](mcp.md) returns these codes in a tool error, whose HTTP status is 200. The message log has the status in this table.
+  codes:
+    - code: error_status
+      meaning: The service responded with a status of 400 or above.
+    - code: read_only
+      status: [500]
+      meaning: The tool is `read_only`, and its service tried to change data.
+    - code: tool.caller_unknown
+      status: [403]
+      meaning: The tool writes or reads runs, and the token or certificate names no user.
+    - code: tool.no_result
+      status: [409]
+      meaning: The call with this `request_id` has taken effect, but its result was not stored.
+    - code: tool.not_found
+      status: [404]
+      meaning: The channel does not list the tool. The client gets the JSON-RPC error -32602 instead of this code.
+    - code: tool.not_resent
+      status: [409]
+      meaning: An operator resent a call that had no effect. Only the agent can repeat it.
+    - code: tool.outcome_unknown
+      status: [409]
+      meaning: The call with this `request_id` was interrupted, and may have taken effect. An operator must settle or release it.
+    - code: tool.request_id_reused
+      status: [409]
+      meaning: The caller has used this `request_id` for this tool with other arguments.
+    - code: tool.run_not_found
+      status: [404]
+      meaning: The caller has not started this run on this channel, or retention has deleted it.
+    - code: tool.running
+      status: [409]
+      meaning: The call with this `request_id` is still running. Repeat it later.
+    - code: tool.unavailable
+      status: [503]
+      meaning: The attempt did nothing, because the service or the ODB is unavailable. Repeat it later.
 
 - title: Load balancer
   intro: The [load balancer](../guides/balancer.md) on the traffic port returns these codes.
@@ -695,7 +731,7 @@
     - code: workflows
       meaning: Unfinished workflow runs are paused.
 - title: Workflows
-  intro: Services get the first four codes when they start, signal or read a [workflow](workflows.md). The others appear in runs and in the message log.
+  intro: Services get the first six codes when they start, signal or read a [workflow](workflows.md). The others appear in runs and in the message log.
   codes:
     - code: workflow.unavailable
       status: [503]
@@ -709,6 +745,12 @@
     - code: workflow.conflict
       status: [409]
       meaning: The signal responds to a question that already has a response or has timed out, or the run no longer has the given version.
+    - code: workflow.approval_required
+      status: [403]
+      meaning: The signal originates from an MCP channel, and the run waits for a person.
+    - code: workflow.id_taken
+      status: [409]
+      meaning: A tool of an MCP channel started a run whose ID belongs to the run of another caller.
     - code: workflow.canceled
       meaning: An operator canceled the run or its parent.
     - code: workflow.closed
