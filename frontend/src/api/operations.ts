@@ -34,6 +34,7 @@ import type {
   ChangePassword,
   ChannelFiles,
   ChannelMessage,
+  ChannelTools,
   CheckReport,
   CheckRequest,
   CheckedPackage,
@@ -1049,6 +1050,11 @@ export const listTodoWithContent = /* @__PURE__ */ operation<Record<string, neve
 
 /** List bearer tokens, without their secrets. */
 export const listTokens = /* @__PURE__ */ operation<Record<string, never>, List<Token>>('GET', '/access-tokens')
+
+/** List the tools of an MCP channel, with the descriptions and schemas that agents see. */
+export const listTools = /* @__PURE__ */ operation<{
+  name: string
+}, ChannelTools>('GET', '/channels/{name}/tools')
 
 /** List the nodes and witnesses with their versions and platforms, and what prevents their remote upgrade. */
 export const listUpgradeMembers = /* @__PURE__ */ operation<Record<string, never>, List<UpgradeMember>>('GET', '/upgrade/cluster/members')

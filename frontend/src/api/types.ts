@@ -6471,6 +6471,8 @@ export interface ChannelMessage {
   path?: string;
   /** for HTTP, including the credential that the channel requires */
   headers?: Record<string, string>;
+  /** for an MCP channel: the tool to call; content is then the JSON object of its arguments */
+  tool?: string;
 }
 
 /** SentMessage is the result of [SendMessage]. */
@@ -6488,6 +6490,49 @@ export interface SentMessage {
   /** the first 1 MiB of the response's body */
   response?: string;
   truncated?: boolean;
+  /** of a tool call; absent if the request was rejected before that, or the response is truncated */
+  tool?: ToolResult;
+}
+
+/** ChannelTool is a tool of an MCP channel, as an agent sees it. */
+export interface ChannelTool {
+  name: string;
+  description?: string;
+  /** any other tool requires the argument request_id */
+  read_only?: boolean;
+  /** JSON Schema of the arguments */
+  input: unknown;
+  /** JSON Schema of the structured result; absent if it is unspecified */
+  output?: unknown;
+  /** absent for the generated tool that reads workflow runs */
+  service?: string;
+  /** a call starts a run of a workflow */
+  workflow?: boolean;
+  /** the service has no description */
+  undocumented?: boolean;
+}
+
+/** ChannelTools is the result of [ListTools]. */
+export interface ChannelTools {
+  items: ChannelTool[];
+  unavailable?: UnavailableTool[];
+}
+
+/** UnavailableTool is a listed service that agents cannot use. */
+export interface UnavailableTool {
+  service: string;
+  /** why it cannot be a tool; absent if it is disabled or not running */
+  problem?: string;
+}
+
+/** ToolResult is the outcome of a tool call. */
+export interface ToolResult {
+  /** the tool returned an error, or the channel has no such tool */
+  failed?: boolean;
+  /** the result or the error, as an agent reads it */
+  text: string;
+  /** the ID of the run, if the result refers to one of the tool's workflow */
+  run?: string;
 }
 
 /** Consent is the state of a security definition with the grant authorization_code. It has no token. */
@@ -6964,7 +7009,7 @@ export interface OdbProblem {
   reason: string;
 }
 
-/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same object with which a merge treats it as one value. Some tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. `rank` sorts a field from 1 to 9, where required fields have 2 and others 5; `beside` names the field whose row it shares; `types` limits what is offered for a `ref` (see suitableTypes). */
+/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `unless` ("body=mcp": not required with that value of that field), `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same object with which a merge treats it as one value. Some tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. `rank` sorts a field from 1 to 9, where required fields have 2 and others 5; `beside` names the field whose row it shares; `types` limits what is offered for a `ref` (see suitableTypes). */
 export interface Field {
   name: string;
   title: string;

@@ -18,7 +18,7 @@ type app struct{ *command.App }
 // Commands returns the commands for messages, in the order of the help.
 func Commands(shared *command.App) []*cobra.Command {
 	a := &app{shared}
-	return []*cobra.Command{newTodo(a), newMessages(a), newSend(a), newTrace(a), newFiles(a), newTopics(a), newOnce(a), newWorkflows(a), newWorkflow(a)}
+	return []*cobra.Command{newTodo(a), newMessages(a), newSend(a), newTools(a), newTrace(a), newFiles(a), newTopics(a), newOnce(a), newWorkflows(a), newWorkflow(a)}
 }
 
 // lineOfMissing names the nodes that did not answer, and the logs that are gone.

@@ -2,6 +2,7 @@ package messages
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -27,11 +28,13 @@ func newSend(a *app) *cobra.Command {
 		Long: `A request must pass the channel's security, and its response is printed to
 stdout. The exit code is 1 if its status is 400 or more. A file is written to the
 channel's folder. A topic's message reaches all its subscribers. The limit is 10 MiB.
+With --tool, the content is the tool's arguments, and a tool error also exits with 1.
 
 To keep a credential out of the shell's history, read its header from a file.`,
 		Example: `  signalbox send orders -d '{"number": "PO-1"}'
   signalbox send order --path /orders/PO-1 -H @credential.txt
-  signalbox send stock -d @stock.csv`,
+  signalbox send stock -d @stock.csv
+  signalbox send agents --tool orders_status -d '{"no": "4711"}' -H @credential.txt`,
 		Args: command.Args(1, 1, "CHANNEL"),
 		ValidArgsFunction: func(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 			return a.DefinitionNames(cmd, "channel"), cobra.ShellCompDirectiveNoFileComp
@@ -55,6 +58,7 @@ To keep a credential out of the shell's history, read its header from a file.`,
 	cmd.Flags().BoolVar(&in.Sample, "sample", false, "the file is only a sample, so remove no rows from a mirrored table")
 	cmd.Flags().StringVar(&in.Method, "method", "", "HTTP method (default: the channel's)")
 	cmd.Flags().StringVar(&in.Path, "path", "", "HTTP path and query (default: the channel's path)")
+	cmd.Flags().StringVar(&in.Tool, "tool", "", "tool of an MCP channel to call")
 	cmd.Flags().StringArrayVarP(&headers, "header", "H", nil, "HTTP header as 'NAME: VALUE' or @FILE; may be repeated (default Content-Type: application/json)")
 	return cmd
 }
@@ -108,8 +112,12 @@ func (a *app) showSent(sent channels.SentMessage) error {
 			o.Line("node %s wrote %s to the channel's folder", screen.Clean(sent.Node), screen.Clean(sent.File))
 			return
 		}
-		if len(sent.Response) > 0 {
-			writeErr = a.WriteAnswer(sent.Response)
+		response := sent.Response
+		if sent.Tool != nil {
+			response = []byte(sent.Tool.Text)
+		}
+		if len(response) > 0 {
+			writeErr = a.WriteAnswer(response)
 		}
 		if sent.Truncated {
 			a.Err.Line("the response was truncated to 1 MiB")
@@ -121,6 +129,8 @@ func (a *app) showSent(sent channels.SentMessage) error {
 		return err
 	case sent.Status >= http.StatusBadRequest:
 		return fmt.Errorf("the channel responded with %d %s", sent.Status, http.StatusText(sent.Status))
+	case sent.Tool != nil && sent.Tool.Failed:
+		return errors.New("the tool call failed")
 	}
 	return writeErr
 }

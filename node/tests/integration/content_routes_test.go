@@ -56,7 +56,7 @@ var unrelatedRoutes = strings.Fields(`
 	createDefinition putDefinition deleteDefinition renameDefinition plan apply planMerge merge revert discardDrift rollback acceptRevision
 	deploy rollbackService checkPackages testPackage previewSample describeWSDL generateClient starterCode describeTarget saveIntegration
 	putKeyValue deleteKeyValue showKeyValue importDictionary exportDictionary translate
-	pauseTargetQueue resumeTargetQueue pauseSchedule resumeSchedule previewJob backfill resumeCluster
+	listTools pauseTargetQueue resumeTargetQueue pauseSchedule resumeSchedule previewJob backfill resumeCluster
 	inspectHost forwardSetup commitToJoin join joinAsWitness removeWitness createJoinToken deleteJoinToken decideJoin
 	listRenewals renewCertificate describeCertificates readCertificateFiles rotateKeys forgetKeys replaceKeys rotateGossipKeys
 	setRotation setWeight removeNode restartNode beginRestart abortRestart beginUpgrade uploadBinary beginClusterUpgrade abortClusterUpgrade

@@ -28,6 +28,7 @@ type ChannelMessage struct {
 	Method  string            `json:"method,omitempty" jsonschema:"for HTTP; default: the channel's method, or POST for ANY"`
 	Path    string            `json:"path,omitempty" jsonschema:"for HTTP, with the query; default: the channel's path"`
 	Headers map[string]string `json:"headers,omitempty" jsonschema:"for HTTP, including the credential that the channel requires"`
+	Tool    string            `json:"tool,omitempty" jsonschema:"for an MCP channel: the tool to call; content is then the JSON object of its arguments"`
 }
 
 // SentMessage is the result of [SendMessage].
@@ -42,6 +43,8 @@ type SentMessage struct {
 	ContentType string `json:"content_type,omitempty"`
 	Response    []byte `json:"response,omitempty" jsonschema:"the first 1 MiB of the response's body"`
 	Truncated   bool   `json:"truncated,omitempty"`
+
+	Tool *ToolResult `json:"tool,omitempty" jsonschema:"of a tool call; absent if the request was rejected before that, or the response is truncated"`
 }
 
 // SendMessage is POST /channels/{name}/send.

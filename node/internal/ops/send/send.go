@@ -46,6 +46,8 @@ func (s Sender) Send(ctx context.Context, in Request) (channels.SentMessage, err
 	switch transport := channel.S.Transport; {
 	case len(in.Content) > channels.MaxMessage:
 		err = endpoint.Reject(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "%s", channels.SendMessage.TooLarge)
+	case in.Tool != "":
+		return s.callTool(ctx, channel, in)
 	case transport == odb.TransportHTTP && channel.S.Upgrade != odb.UpgradeWebSocket:
 		return s.request(ctx, channel, in)
 	case transport == "file":

@@ -20,6 +20,7 @@ var presets = map[string]map[string]string{
 		"readings.buffer": `{"transport":"modbus","readings":{"buffer":"disk"}}`,
 		"mqtt.readings":   `{"transport":"mqtt","readings":{"buffer":"disk"}}`,
 		"hl7_exact":       `{"body":"hl7","hl7_exact":true}`,
+		"mcp":             `{"body":"mcp"}`,
 	},
 }
 

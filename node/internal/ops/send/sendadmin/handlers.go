@@ -41,7 +41,7 @@ func (h Handlers) sendMessage(c *endpoint.Call, in wire.NameAndBody[channels.Cha
 	if out.Status != 0 {
 		status = strconv.Itoa(out.Status)
 	}
-	c.Audit("message sent", "bytes", len(in.Body.Content), "file", out.File, "status", status)
+	c.Audit("message sent", "bytes", len(in.Body.Content), "file", out.File, "tool", in.Body.Tool, "status", status)
 	out.At = at
 	return out, nil
 }

@@ -27,6 +27,7 @@ type Messages interface {
 // Services lists the services that this node runs.
 type Services interface {
 	List() []service.Info
+	Get(name string) (service.Info, bool)
 }
 
 // Handlers has what the operations need.
@@ -43,6 +44,7 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(channels.DescribeChannels, h.describeChannels),
 		endpoint.Handle(channels.ListConsumers, h.listConsumers),
 		endpoint.Handle(channels.ListChannelFiles, h.listChannelFiles),
+		endpoint.Handle(channels.ListTools, h.listTools),
 		endpoint.Handle(channels.LastMessages, h.lastMessages),
 	}
 }
