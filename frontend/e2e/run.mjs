@@ -25,7 +25,7 @@ const lanes = [{
 }, {
   theme: 'light',
   clustered: ['definitions', 'objects', 'variables', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
-  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'soap', 'devices', 'blocks', 'workflows', 'todo', 'promotion', 'rollouts', 'rehearsal', 'released', 'away'],
+  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'soap', 'mcp', 'devices', 'blocks', 'workflows', 'todo', 'promotion', 'rollouts', 'rehearsal', 'released', 'away'],
 }]
 const known = lanes.flatMap((one) => [...one.clustered, ...one.standalone])
 

@@ -49,7 +49,7 @@ export const keywords: Record<string, [english: string, german: string]> = {
   workflows: ['run, parked, process, approval, approve, signal', 'Lauf, Läufe, angehalten, Prozess, Freigabe, freigeben, genehmigen'],
   'd/calendar': ['holiday, business days', 'Feiertag, Arbeitstage'],
   'd/certificate': ["TLS, HTTPS, SSL, renew, expiry, PFX, PEM, ACME, Let's Encrypt, letsencrypt", 'erneuern, Ablauf'],
-  'd/channel': ['endpoint, inbound, REST, API, route, HL7, MLLP', 'Endpunkt, eingehend'],
+  'd/channel': ['endpoint, inbound, REST, API, route, HL7, MLLP, MCP, AI agent, tool, Model Context Protocol', 'Endpunkt, eingehend, KI-Agent'],
   'd/identity': ['single sign-on, SSO, OpenID Connect, OIDC, LDAP, Active Directory', 'Verzeichnisdienst'],
   'd/monitoring': ['retention, tracing, OTLP, OpenTelemetry', 'Aufbewahrung'],
   'd/outgoing': ['outgoing, outbound, partner, remote system, SQL, HTTP, SFTP, FTP, SMTP, S3, SOAP, MQTT, IMAP, Microsoft 365, Outlook, Gmail', 'ausgehend, Fremdsystem'],

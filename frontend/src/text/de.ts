@@ -35,6 +35,7 @@ import { jobs } from './de/jobs'
 import { keys } from './de/keys'
 import { logs } from './de/logs'
 import { mailbox } from './de/mailbox'
+import { mcp } from './de/mcp'
 import { manual } from './de/manual'
 import { memory } from './de/memory'
 import { messages } from './de/messages'
@@ -107,6 +108,7 @@ export const de = {
   ...keys,
   ...logs,
   ...mailbox,
+  ...mcp,
   ...manual,
   ...memory,
   ...messages,

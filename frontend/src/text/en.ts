@@ -35,6 +35,7 @@ import { jobs } from './en/jobs'
 import { keys } from './en/keys'
 import { logs } from './en/logs'
 import { mailbox } from './en/mailbox'
+import { mcp } from './en/mcp'
 import { manual } from './en/manual'
 import { memory } from './en/memory'
 import { messages } from './en/messages'
@@ -108,6 +109,7 @@ export const en = {
   ...keys,
   ...logs,
   ...mailbox,
+  ...mcp,
   ...manual,
   ...memory,
   ...messages,

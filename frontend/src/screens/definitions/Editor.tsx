@@ -28,6 +28,7 @@ import './definitions.css'
 import { useDeviceForm } from './devices/useDeviceForm'
 import { lacksSystem } from './initial'
 import { MailboxOffer, type MailboxProps, Providers } from './mailbox/Providers'
+import { withMcpForm } from './mcp/form'
 import { useNames } from '../../shared/form/names'
 import { Review } from './Review'
 import { nameFault } from './save'
@@ -150,7 +151,7 @@ export function Draft({ cluster, kind, fields, stored, defaults, view, edit, set
   }
   const { soap, ...generic } = useSoapForm(kind.name, fields, parts)
   const { sourceChoice, ...adapted } = useCertificateForm(cluster.id, kind.name, generic)
-  const shown = useDeviceForm(cluster, kind, !stored, adapted)
+  const shown = useDeviceForm(cluster, kind, !stored, withMcpForm(cluster, kind, adapted))
   const system = useSystemChoice(asksSystem, view, shown, <Providers cluster={cluster} onSaved={onMailbox} />)
   if (system.question) return system.question
   const nameId = `${idPrefix ?? ''}name`

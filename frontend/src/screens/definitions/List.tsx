@@ -20,6 +20,7 @@ import { Bulk, type BulkAct } from './Bulk'
 import { useCertificateColumns } from './certificates/summaries'
 import { searchText } from './columns'
 import { draftsOf } from './draft'
+import { newMcpChannelAt, offersMcp } from './mcp/creation'
 import { NoDefinitions } from './NoDefinitions'
 import { useColumns } from './useColumns'
 
@@ -50,13 +51,16 @@ function List({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
   const writes = may(cluster, writerOf(kind.name))
   const make = href(['c', cluster.id, 'new', kind.name])
   const add = writes && <Button component="a" href={make} data-new>{newKindText(kind)}</Button>
+  const mcp = writes && offersMcp(kind) ? newMcpChannelAt(cluster.id) : undefined
   useActions([
     ...(writes ? [{ title: newKindText(kind), run: () => go(make) }] : []),
+    ...(mcp ? [{ title: t('mcp.new'), run: () => go(mcp) }] : []),
     { title: t('list.export', { kind: kindPlural(kind) }), run: () => saveAll(kind, definitions.data ?? []), words: ['export', kind.name] },
   ])
   return (
     <div className="page full">
       <PageHeader title={kindTitle(kind)} help={translated(kind.help)} command={{ cluster, words: ['list', kind.name] }}>
+        {mcp && <Button variant="default" component="a" href={mcp}>{t('mcp.new')}</Button>}
         {add}
       </PageHeader>
       {writes && <Drafts cluster={cluster} kind={kind} />}

@@ -1,5 +1,5 @@
 // The first tab of a channel or a connection.
-import { Fragment } from 'react'
+import { Fragment, lazy, Suspense } from 'react'
 import { getAt } from '../../api/pointer'
 import { useReferences } from '../../api/queries'
 import { sees } from '../../api/role'
@@ -7,7 +7,7 @@ import type { Cluster, Definition } from '../../api/types'
 import { Activity } from '../../shared/activity/Activity'
 import type { ChannelSpec } from '../../shared/activity/curl'
 import { Endpoint } from '../../shared/activity/Endpoint'
-import { securityOf, sourceOf, targetOf } from '../../shared/activity/summary'
+import { isMcp, securityOf, servicesOf, sourceOf, targetOf } from '../../shared/activity/summary'
 import { ChannelSamples } from '../../shared/rehearsal/SamplesOffer'
 import { href } from '../../shared/router/router'
 import { SendButton } from '../../shared/send/Send'
@@ -17,6 +17,8 @@ import { ChannelFiles } from './ChannelFiles'
 import { BrokerChannel, DeviceChannel, DeviceConnection } from './devices/DeviceStatus'
 import { isDevice } from './devices/proposed'
 import { PublicBadge } from './useColumns'
+
+const McpChannel = lazy(() => import('./mcp/McpChannel'))
 
 interface Props {
   cluster: Cluster
@@ -36,9 +38,10 @@ export default function Overview({ kind, ...props }: Props & { kind: 'channel' |
         {kind === 'channel' ? <ChannelFacts {...props} /> : <ConnectionFacts {...props} />}
         {variables.length > 0 && <div><dt>{t('kinds.many.variable')}</dt><dd><Links cluster={cluster} to={variables} /></dd></div>}
       </dl>
+      {isMcp(spec) && <Suspense><McpChannel key={`${cluster.id} ${name}`} {...props} /></Suspense>}
       {kind === 'channel' && <SendButton cluster={cluster} channel={name} />}
-      {kind === 'channel' && <Endpoint cluster={cluster} name={name} />}
-      {kind === 'channel' && <ChannelSamples cluster={cluster} channel={name} />}
+      {kind === 'channel' && !isMcp(spec) && <Endpoint cluster={cluster} name={name} />}
+      {kind === 'channel' && !isMcp(spec) && <ChannelSamples cluster={cluster} channel={name} />}
       {isDevice(getAt(spec, ['type'])) && <DeviceConnection {...props} />}
       {isDevice(getAt(spec, ['transport'])) && <DeviceChannel {...props} />}
       {getAt(spec, ['transport']) === 'mqtt' && <BrokerChannel {...props} />}
@@ -55,13 +58,13 @@ function Links({ cluster, to }: { cluster: Cluster; to: readonly { kind: string;
 
 function ChannelFacts({ cluster, definition }: Props) {
   const spec = plainSpec(definition)
-  const { service = '', connection } = spec as ChannelSpec
+  const { connection } = spec as ChannelSpec
   const security = securityOf(spec)
   return (
     <>
       {!security && <div><dt>{t('objects.column.source')}</dt><dd>{sourceOf(spec)}</dd></div>}
       {connection && <div><dt>{t('objects.connection')}</dt><dd><Links cluster={cluster} to={[{ kind: 'outgoing', name: connection }]} /></dd></div>}
-      <div><dt>{t('objects.column.service')}</dt><dd><Links cluster={cluster} to={[{ kind: 'service', name: service }]} /></dd></div>
+      <div><dt>{t(isMcp(spec) ? 'kinds.many.service' : 'objects.column.service')}</dt><dd><Links cluster={cluster} to={servicesOf(spec).map((name) => ({ kind: 'service', name }))} /></dd></div>
       {security && <div><dt>{t('objects.column.security')}</dt><dd>{security.length === 0 ? <PublicBadge /> : <Links cluster={cluster} to={security.map((name) => ({ kind: 'security', name }))} />}</dd></div>}
     </>
   )

@@ -7,7 +7,7 @@ import { useLastMinute } from '../../api/queries'
 import type { Cluster, Definition, Kind } from '../../api/types'
 import { type FindingsOf, useObjectFindings } from '../../shared/activity/findings'
 import { PausedMark, usePaused } from '../../shared/activity/paused'
-import { securityOf, sourceOf, targetOf } from '../../shared/activity/summary'
+import { isMcp, securityOf, servicesOf, sourceOf, targetOf } from '../../shared/activity/summary'
 import { isSoap } from '../../shared/connections/wsdl'
 import type { Field } from '../../shared/form/model'
 import { healthText, ObjectHealth } from '../../shared/health/HealthMark'
@@ -41,7 +41,7 @@ export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Colum
     if (scope === 'service') return [name, ...traffic, ...rest]
     const promoted = (id: string, size: Partial<Column>) => rest.filter((one) => one.id === id).map((one) => ({ ...one, ...size, standard: true }))
     const own = scope === 'channel'
-      ? [{ ...text('.source', t('objects.column.source'), sourceOf, 180), standard: innerWidth >= wideWindow }, ...promoted('service', { title: t('objects.column.service'), least: 110 }), securityColumn(), ...traffic, lastColumn(last)]
+      ? [{ ...text('.source', t('objects.column.source'), sourceOf, 180), standard: innerWidth >= wideWindow }, ...promoted('service', { title: t('objects.column.service'), least: 110 }).map(withTools), securityColumn(), ...traffic, lastColumn(last)]
       : [...promoted('type', { width: 130 }).map(withSoap), text('.target', t('objects.column.target'), targetOf, 180), ...traffic]
     const optional = rest.filter((one) => !own.some(({ id }) => id === one.id)).map((one) => ({ ...one, standard: false }))
     return [{ ...name, least: 180 }, healthColumn(findings, complete, paused), ...own, ...optional]
@@ -49,6 +49,11 @@ export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Colum
 }
 
 const withSoap = (type: Column): Column => ({ ...type, options: [...type.options ?? [], 'SOAP'], value: (row) => (isSoap(row.spec) ? 'SOAP' : type.value(row)) })
+
+function withTools(service: Column): Column {
+  const value = (row: Definition) => servicesOf(plainSpec(row)).join(', ')
+  return { ...service, value, show: (row) => (isMcp(row.spec) ? value(row) : service.show?.(row) ?? value(row)) }
+}
 
 function text(id: string, title: string, of: (spec: unknown) => string, least: number): Column {
   const value = (row: Definition) => of(plainSpec(row))

@@ -6,6 +6,7 @@ import * as api from '../../api/operations'
 import { useDefinitions } from '../../api/queries'
 import { confirmed } from '../../api/role'
 import type { Cluster, Definition, Started } from '../../api/types'
+import { servicesOf } from '../../shared/activity/summary'
 
 export const useCalls = (cluster: string, service: string) =>
   useQuery({ queryKey: ['c', cluster, 'calls', service], queryFn: ({ signal }) => api.listCalls(cluster, { name: service }, { signal }) })
@@ -19,8 +20,7 @@ export function useChannelsByService(cluster: string): Map<string, string[]> {
 function byService(channels: readonly Definition[]): Map<string, string[]> {
   const out = new Map<string, string[]>()
   for (const channel of channels) {
-    const service = (channel.spec as { service?: unknown } | undefined)?.service
-    if (typeof service === 'string') out.set(service, [...(out.get(service) ?? []), channel.name])
+    for (const service of servicesOf(channel.spec)) out.set(service, [...(out.get(service) ?? []), channel.name])
   }
   return out
 }

@@ -12,9 +12,18 @@ const joined = (separator: string, ...parts: string[]) => parts.filter(Boolean).
 export function sourceOf(spec: unknown): string {
   const at = reader(spec)
   const transport = at('transport') || 'http'
-  if (transport === 'http') return `${at('method') || 'GET'} ${at('path')}`
+  if (transport === 'http') return `${isMcp(spec) ? 'MCP' : at('method') || 'GET'} ${at('path')}`
   const detail = ['pattern', 'name', 'queue', 'topics', 'table', 'folder'].map((field) => at(transport, field)).find(Boolean) ?? ''
   return joined(': ', transportLabel(transport), joined(' ', at('connection'), detail))
+}
+
+export const isMcp = (spec: unknown): boolean => getAt(spec, ['body']) === 'mcp'
+
+/** The services that a channel or job calls: its own, or those of an MCP channel's tools. */
+export function servicesOf(spec: unknown): string[] {
+  const tools = getAt(spec, ['mcp', 'tools'])
+  const callers: unknown[] = isMcp(spec) && Array.isArray(tools) ? tools : [spec]
+  return callers.map((one) => getAt(one, ['service'])).filter((name) => typeof name === 'string')
 }
 
 /** What a connection leads to. A URL loses its query, which can hold credentials. */

@@ -16,8 +16,15 @@ export function check(fields: Field[], spec: unknown, say: Say, at: Path = []): 
   const object = isObject(spec) ? spec : {}
   return fields.flatMap((field) => {
     if (!applies(field, fields, object)) return []
-    return checkValue(field, object[field.name], say, [...at, field.name])
+    const required = field.required && !isUnused(field, fields, object)
+    return checkValue({ ...field, required }, object[field.name], say, [...at, field.name])
   })
+}
+
+/** Whether a sibling's value hides the field, as the tools of an MCP channel replace its service. */
+function isUnused({ show }: Field, siblings: readonly Field[], object: Record<string, unknown>): boolean {
+  const chooser = siblings.find((one) => one.name === show?.field)
+  return show !== undefined && chooser !== undefined && show.in.includes(String(object[chooser.name] ?? chooser.default)) === show.not
 }
 
 function checkValue(field: Field, value: unknown, say: Say, at: Path): Fault[] {

@@ -1,5 +1,5 @@
 // Sends one real message through a channel. The credential stays in this component's state.
-import { Button, PasswordInput, Select, Textarea, TextInput } from '@mantine/core'
+import { Button, Textarea, TextInput } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { type ReactNode, useContext, useState } from 'react'
 import { useDropTarget } from '../../api/dropTarget'
@@ -18,6 +18,7 @@ import { CopyCommand } from '../ui/CopyCommand'
 import { Dialog } from '../ui/Dialog'
 import { pickFiles } from '../ui/file'
 import { Shown } from '../ui/states'
+import { Credential } from './Credential'
 import { KnownSecret } from './knownSecret'
 import { type Attachment, credentialHeader, encoded, isProduction, isTyped, maxMessage, ofFile, typeOf } from './message'
 import { NextSteps } from './NextSteps'
@@ -60,7 +61,7 @@ function useMessage({ spec, input, security }: Destination, first: Attachment | 
     const headers = { ...(hasBody && fields.type !== '' && { 'Content-Type': fields.type }), ...credentialHeader(credential, fields.secret) }
     return { content, method: example.method, path: fields.path, headers }
   }
-  return { ...fields, transport, method: example.method, hasBody, credential, tooLarge: (fields.attachment?.size ?? 0) > maxMessage, set, attach, build }
+  return { ...fields, transport, method: example.method, hasBody, tooLarge: (fields.attachment?.size ?? 0) > maxMessage, set, attach, build }
 }
 
 type Message = ReturnType<typeof useMessage>
@@ -97,7 +98,7 @@ function Form({ cluster, channel, attachment, onSent, onClose, to }: SendProps &
         <p className="quiet">{t(transport === 'file' ? 'send.help.file' : transport === 'topic' ? 'send.help.topic' : 'send.help.http', { connection: to.spec.connection ?? '' })}</p>
         {transport === 'http' && <TextInput label={t('send.path', { method: message.method })} value={message.path} onChange={(event) => message.set({ path: event.currentTarget.value })} />}
         {message.hasBody && <Content of={message} />}
-        {to.security.length > 0 && <Credential of={message} all={to.security} />}
+        {to.security.length > 0 && <Credential all={to.security} value={message} onChange={message.set} />}
         {send.isError && isSameFile && <Unsent error={send.error} />}
         {integration?.paused && <PausedIntegration cluster={cluster} name={integration.name} />}
         {sent && progress && <Result key={sent.at + progress.state} cluster={cluster} channel={channel} sent={sent} progress={progress} hasRuns={integration !== undefined && !integration.outdated} />}
@@ -119,21 +120,6 @@ function Content({ of }: { of: Message }) {
       {attachment?.size === 0 && <div className="box warn">{t('send.empty')}</div>}
       {attachment && transport === 'file' && <TextInput label={t('send.file')} value={of.file} onChange={(event) => set({ file: event.currentTarget.value })} />}
       {attachment && transport === 'http' && <TextInput label={t('send.type')} value={of.type} onChange={(event) => set({ type: event.currentTarget.value })} />}
-    </>
-  )
-}
-
-function Credential({ of: { credential, secret, set }, all }: { of: Message; all: Destination['security'] }) {
-  if (!credential) return <div className="box warn">{t('send.untyped')}</div>
-  const { type = 'basic', username = '' } = credential
-  const names = all.filter(isTyped).map(({ name }) => name)
-  return (
-    <>
-      {names.length > 1 && <Select label={t('send.security')} allowDeselect={false} data={names} value={credential.name} onChange={(name) => set({ security: name ?? '', secret: '' })} />}
-      <PasswordInput
-        label={type === 'basic' ? t('send.password', { name: username }) : t(type === 'apikey' ? 'send.key' : 'send.token')} description={t('send.secret')}
-        autoComplete="off" value={secret} onChange={(event) => set({ secret: event.currentTarget.value })}
-      />
     </>
   )
 }

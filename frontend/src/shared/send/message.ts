@@ -36,8 +36,9 @@ const types: Readonly<Record<string, string>> = { csv: 'text/csv', json: 'applic
 /** The media type of an attachment, if it is known. */
 export const typeOf = ({ name, type }: Attachment): string | undefined => type ?? Object.entries(types).find(([extension]) => name.toLowerCase().endsWith('.' + extension))?.[1]
 
-export const acceptsSend = ({ transport = 'http', upgrade, enabled }: ChannelSpec): boolean =>
-  ['http', 'file', 'topic'].includes(transport) && upgrade !== 'websocket' && enabled !== false
+/** An MCP channel accepts calls of its tools instead. */
+export const acceptsSend = ({ transport = 'http', upgrade, enabled, body }: ChannelSpec): boolean =>
+  ['http', 'file', 'topic'].includes(transport) && upgrade !== 'websocket' && body !== 'mcp' && enabled !== false
 
 export const isProduction = (cluster: Cluster): boolean => cluster.protected || /^(prod|live)/i.test(cluster.environment ?? '')
 

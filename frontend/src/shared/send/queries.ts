@@ -10,15 +10,22 @@ export interface Destination {
   security: (SecuritySpec & { name: string })[]
 }
 
+const readSpec = async (cluster: string, kind: string, name: string, signal: AbortSignal) => plainSpec(await api.showDefinition(cluster, { kind, name }, { signal }))
+
+/** The enabled security definitions of a channel. */
+export async function readSecurity(cluster: string, { security = [] }: ChannelSpec, signal: AbortSignal): Promise<Destination['security']> {
+  const all = await Promise.all(security.slice(0, 20).map(async (name) => ({ ...(await readSpec(cluster, 'security', name, signal) as SecuritySpec), name })))
+  return all.filter((one) => one.enabled !== false)
+}
+
 /** A channel with what its example and its credential need. */
 export const useDestination = (cluster: string, channel: string): UseQueryResult<Destination> =>
   useQuery({
     queryKey: ['send-destination', cluster, channel], gcTime: 0, staleTime: Infinity,
     queryFn: async ({ signal }) => {
-      const read = async (kind: string, name: string) => plainSpec(await api.showDefinition(cluster, { kind, name }, { signal }))
-      const spec = await read('channel', channel) as ChannelSpec
-      const service = await api.showService(cluster, { name: spec.service ?? '' }, { signal }).catch(() => undefined) // it only provides the example
-      const security = await Promise.all((spec.security ?? []).slice(0, 20).map(async (name) => ({ ...(await read('security', name) as SecuritySpec), name })))
-      return { spec, input: service?.input, security: security.filter((one) => one.enabled !== false) }
+      const spec = await readSpec(cluster, 'channel', channel, signal) as ChannelSpec
+      // The service only provides the example.
+      const service = spec.service === undefined ? undefined : await api.showService(cluster, { name: spec.service }, { signal }).catch(() => undefined)
+      return { spec, input: service?.input, security: await readSecurity(cluster, spec, signal) }
     },
   })

@@ -4,15 +4,15 @@ import { useMemo, useState } from 'react'
 import { readJSON, writeJSON } from '../../api/json'
 import { isObject, setAt } from '../../api/pointer'
 import type { Service } from '../../api/types'
-import { CodeEditor } from '../../shared/code/CodeEditor'
-import { type Fault, place, shownPointers } from '../../shared/form/check'
-import { FormParts } from '../../shared/form/context'
-import { Fields } from '../../shared/form/Fields'
-import { fieldsOf, prune, type Schema } from '../../shared/form/model'
-import { withoutSecrets } from '../../shared/form/secrets'
+import { CodeEditor } from '../code/CodeEditor'
+import { type Fault, place, shownPointers } from '../form/check'
+import { FormParts } from '../form/context'
+import { Fields } from '../form/Fields'
+import { fieldsOf, prune, type Schema } from '../form/model'
+import { withoutSecrets } from '../form/secrets'
 import { t } from '../../text'
 
-export function useCallInput(service: Service, example: unknown) {
+export function useCallInput(service: Pick<Service, 'input'>, example: unknown) {
   const fields = useMemo(() => (isObject(service.input) ? fieldsOf(service.input as Schema) : []), [service.input])
   const [input, setInput] = useState<unknown>(example ?? (fields.length > 0 ? {} : undefined))
   const [view, setView] = useState<'form' | 'json'>(fields.length > 0 ? 'form' : 'json')
@@ -47,7 +47,7 @@ export function CallInput({ of: { fields, input, setInput, view, text, setText, 
   const fault = 'fault' in typed ? typed.fault : undefined
   return (
     <>
-      {fields.length > 0 && <SegmentedControl aria-label={t('invoke.view')} value={view} style={{ justifySelf: 'start' }} data={[{ value: 'form', label: t('invoke.form') }, { value: 'json', label: 'JSON' }]} onChange={(next) => { if (show(next as 'form' | 'json')) onShown() }} />}
+      {fields.length > 0 && <SegmentedControl aria-label={t('invoke.view')} value={view} style={{ justifySelf: 'start' }} data={[{ value: 'form', label: t('invoke.form') }, { value: 'json', label: 'JSON' }]} onChange={(next) => { if (show(next)) onShown() }} />}
       {view === 'form'
         ? (
           <FormParts value={{ spec: input, stored: input, faults: placed.at, readOnly: false, names: () => undefined, change: (path, value) => setInput((now: unknown) => setAt(now, path, value) ?? {}) }}>
