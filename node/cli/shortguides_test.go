@@ -8,4 +8,6 @@ func TestSpreadsheetsGuide(t *testing.T) { runGuideThen(t, "spreadsheets.md", ""
 
 func TestZatoPubSubGuide(t *testing.T) { runGuideThen(t, "zato-pubsub.md", "") }
 
+func TestMCPGuide(t *testing.T) { runGuideThen(t, "mcp.md", "") }
+
 func TestSecretsGuide(t *testing.T) { runGuideThen(t, "secrets.md", "") }
