@@ -51,9 +51,10 @@ func (c *cursor) open(ctx context.Context, on execer, b bound) (rows []byte, mor
 	if rows, more, err = c.next(ctx); !more {
 		return rows, false, err
 	}
+	ownsTransaction := b.typed || b.readOnly
 	if c.tx != nil {
 		c.tx.cursors[c] = struct{}{}
-	} else if !b.selects() || b.locks || b.typed || b.readOnly || c.link.dialect.readersBlock {
+	} else if !b.selects() || b.locks || ownsTransaction || c.link.dialect.readersBlock {
 		err = c.spill(ctx) // the statement must complete and release its locks
 	}
 	return rows, true, err

@@ -52,6 +52,9 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 		e.Cause = r
 		return e, false
 	}
+	if errors.Is(err, errWriteRejected) {
+		return service.ReadOnlyError("a query on " + s.name + " that writes"), false
+	}
 	if ended(ctx) {
 		return connector.Stopped(ctx, s.name), false
 	}

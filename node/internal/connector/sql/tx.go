@@ -43,6 +43,9 @@ func (s *link) one(ctx context.Context, st statement, do func(context.Context, e
 
 // execute runs do with the statement's time limit, in its transaction or on the pool.
 func (s *link) execute(ctx context.Context, st statement, b bound, do func(context.Context, execer, bound) error) error {
+	if b.readOnly {
+		do = s.detectingWrites(do)
+	}
 	if st.Tx != "" {
 		return s.within(ctx, st, b, do)
 	}
