@@ -1,34 +1,48 @@
 package services_test
 
 import (
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
 )
 
-// startAgents starts three nodes, and returns the same caller on each.
-func startAgents(t *testing.T) (*nodetest.Fleet, []agent) {
+// killToolCall kills the node that runs the only open tool call, which the balancer may have forwarded. It returns
+// the node's index.
+func killToolCall(t *testing.T, f *nodetest.Fleet, dsn string) int {
 	t.Helper()
-	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: currentBinary(t), Nodes: 3})
-	first := agentOn(t, nodeOf(t, f.Boxes[0]))
-	var agents []agent
-	for _, b := range f.Boxes {
-		a := first.via(nodeOf(t, b))
-		a.awaitResult("orders_status", `{"no":"1"}`, "39.80")
-		agents = append(agents, a)
+	records := storedRecords(t, dsn)
+	for i, b := range f.Boxes {
+		if slices.ContainsFunc(records, func(o odb.Once) bool { return o.State != odb.OnceDone && strings.HasPrefix(o.Holder, b.Name+" ") }) {
+			b.Kill()
+			return i
+		}
 	}
-	return f, agents
+	t.Fatalf("no node runs a tool call: %+v", records)
+	return 0
+}
+
+func storedRecords(t *testing.T, dsn string) []odb.Once {
+	t.Helper()
+	store := kittest.Must(sqldb.Open(t.Context(), sqldb.Config{DSN: dsn}))(t)
+	defer store.Close()
+	return kittest.Must(store.ListOnces(t.Context(), odb.OnceQuery{Limit: 100}))(t)
 }
 
 // A node is killed while it waits for the partner's response to a refund. The agent repeats its calls on the others.
 func TestMCPRefundsSurviveAKilledNode(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	f, agents := startAgents(t)
+	dsn := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: currentBinary(t), Nodes: 3, ODB: dsn})
+	first := agentOn(t, nodeOf(t, f.Boxes[0]))
+	agents := []agent{first, first.via(nodeOf(t, f.Boxes[1])), first.via(nodeOf(t, f.Boxes[2]))}
 	a := agents[1]
 	paid := a.awaitResult("orders_pay", refundOf("paid", "a"), "receipt-")
 	started := a.awaitResult("flow", refundOf("approved", "b"), `"id":"approved"`)
@@ -46,14 +60,7 @@ func TestMCPRefundsSurviveAKilledNode(t *testing.T) {
 	case err := <-interrupted:
 		t.Fatalf("the refund has not reached the partner: %v", err)
 	}
-	records := kittest.Must(a.API.OnceRecords(t.Context(), api.OnceQuery{}))(t).Items
-	victim := slices.IndexFunc(f.Boxes, func(b *nodetest.Box) bool { // the balancer may have forwarded the call
-		return slices.ContainsFunc(records, func(r api.OnceRecord) bool { return r.State != "done" && r.Node == b.Name })
-	})
-	if victim < 0 {
-		t.Fatalf("no node runs the refund: %+v", records)
-	}
-	f.Boxes[victim].Kill()
+	victim := killToolCall(t, f, dsn)
 	<-interrupted
 
 	survivors := slices.Delete(agents, victim, victim+1)

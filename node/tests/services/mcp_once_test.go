@@ -12,8 +12,6 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/odb"
-	"signalbox.internal/odb/sqldb"
 )
 
 func TestMCPRepeatReturnsTheFirstResult(t *testing.T) {
@@ -30,9 +28,7 @@ func TestMCPRepeatReturnsTheFirstResult(t *testing.T) {
 	a.succeeds("orders_pay", refundOf("1", "b"))
 	a.wantCalls("refund refund")
 
-	store := kittest.Must(sqldb.Open(t.Context(), sqldb.Config{DSN: dsn}))(t)
-	defer store.Close()
-	records := kittest.Must(store.ListOnces(t.Context(), odb.OnceQuery{Limit: 10}))(t)
+	records := storedRecords(t, dsn)
 	if len(records) != 3 {
 		t.Errorf("got %d records, want 3", len(records))
 	}

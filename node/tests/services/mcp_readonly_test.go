@@ -98,7 +98,7 @@ func TestMCPReadOnlyTransactions(t *testing.T) {
 				a.text(a.API.Invoke(t.Context(), "sql", fmt.Appendf(nil, `{"text":%q}`, text), ""))
 			}
 			for _, inTransaction := range []bool{false, true} {
-				a.fails("sql", fmt.Sprintf(`{"text":"select pay()","inTransaction":%t}`, inTransaction), "sql_error: the call failed")
+				a.fails("sql", fmt.Sprintf(`{"text":"select pay()","inTransaction":%t}`, inTransaction), "read_only: the call failed")
 				a.succeeds("sql", fmt.Sprintf(`{"text":"select count(*) as n from paid","inTransaction":%t}`, inTransaction), `"n":1`)
 			}
 			kittest.WantInvoke(t, a.API, "sql", `{"text":"select pay() as n"}`, `"n":1`) // the pool's connections can write again

@@ -65,7 +65,8 @@ func parseMessage(body []byte) (m message, ok bool) {
 // isOrdinary reports whether the SDK would certainly accept a tool call. The SDK creates a session for each request,
 // which costs several times as much as a call, so it sees only the others.
 func (m *message) isOrdinary(h http.Header) bool {
-	if m.unusual || m.jsonrpc != "2.0" || !isPlainID(m.id) || h["Last-Event-Id"] != nil || len(h[versionHeader]) > 1 {
+	isPlain := !m.unusual && m.jsonrpc == "2.0" && isPlainID(m.id)
+	if !isPlain || h["Last-Event-Id"] != nil || len(h[versionHeader]) > 1 {
 		return false
 	}
 	accept := h.Get("Accept")
