@@ -59,6 +59,7 @@ func resultSchema(raw json.RawMessage) (_ json.RawMessage, wrapped bool, err err
 	if schema == nil {
 		return nil, false, err
 	}
+	delete(schema, "$schema") // clients compile this schema, and some know no dialect by its name
 	eachSubschema(schema, func(s object) bool {
 		omitDefaultsFromRequired(s)
 		return true
@@ -77,7 +78,6 @@ func parseSchema(raw json.RawMessage) (object, error) {
 	}
 	value, err := ordered.DecodeMaps(raw)
 	schema, _ := value.(object)
-	delete(schema, "$schema") // MCP's default is the same dialect, and some clients reject its name
 	if len(schema) == 0 {
 		return nil, err
 	}
@@ -111,7 +111,12 @@ func wrap(schema object, member string) object {
 		}
 		return true
 	})
-	return object{"type": "object", "properties": object{member: schema}, "required": []any{member}, "additionalProperties": false}
+	outer := object{"type": "object", "properties": object{member: schema}, "required": []any{member}, "additionalProperties": false}
+	if dialect, ok := schema["$schema"]; ok { // it is valid only at the root
+		outer["$schema"] = dialect
+		delete(schema, "$schema")
+	}
+	return outer
 }
 
 func acceptsNull(schema json.RawMessage) bool {

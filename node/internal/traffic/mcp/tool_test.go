@@ -14,7 +14,7 @@ func TestArgumentsMatchTheInput(t *testing.T) {
 	t.Parallel()
 	const (
 		closed = `{"type":"object","additionalProperties":false,"required":["a","b"],"properties":{"a":{"type":"number"},"b":{"default":1}}}`
-		list   = `{"type":"array","items":{"$ref":"#/$defs/n"},"$defs":{"n":{"type":"number"}}}`
+		list   = `{"$schema":"https://json-schema.org/draft/2020-12/schema","type":"array","items":{"$ref":"#/$defs/n"},"$defs":{"n":{"type":"number"}}}`
 		tree   = `{"type":"object","additionalProperties":false,"properties":{"child":{"$ref":"#"}}}`
 		union  = `{"type":"object","oneOf":[{"required":["a"]},{"required":["b"]}]}`
 	)
