@@ -18,11 +18,17 @@ import (
 // in any release, so programs outside this project use the methods of [Client].
 func Call[In, Out any](ctx context.Context, c *Client, op wire.Op[In, Out], in In) (Out, error) {
 	var out Out
-	req, err := requestFor(op, in)
+	err := c.perform(ctx, wire.Spec(op), reflect.ValueOf(&in).Elem(), &out)
+	return out, err
+}
+
+// perform is the part of [Call] that is not generic, so that the binary has one copy instead of one per operation.
+func (c *Client) perform(ctx context.Context, op wire.Spec, in reflect.Value, out any) error {
+	req, err := encodeRequest(op, in)
 	if err != nil {
-		return out, err
+		return err
 	}
-	switch into := any(&out).(type) {
+	switch into := out.(type) {
 	case *wire.None:
 		err = c.call(ctx, req, nil)
 	case *wire.Raw:
@@ -32,7 +38,7 @@ func Call[In, Out any](ctx context.Context, c *Client, op wire.Op[In, Out], in I
 	default:
 		err = c.call(ctx, req, into)
 	}
-	return out, err
+	return err
 }
 
 // items returns the items of a list that has no further pages.
@@ -43,7 +49,11 @@ func noResult[Out any](_ Out, err error) error { return err }
 
 // requestFor encodes an input. Methods that read headers or a stream use it instead of [Call].
 func requestFor[In, Out any](op wire.Op[In, Out], in In) (request, error) {
-	fields, err := wire.Fields(reflect.TypeFor[In](), op.Path)
+	return encodeRequest(wire.Spec(op), reflect.ValueOf(&in).Elem())
+}
+
+func encodeRequest(op wire.Spec, in reflect.Value) (request, error) {
+	fields, err := wire.Fields(in.Type(), op.Path)
 	if err != nil {
 		return request{}, fmt.Errorf("operation %s: %w", op.ID, err)
 	}
@@ -52,7 +62,7 @@ func requestFor[In, Out any](op wire.Op[In, Out], in In) (request, error) {
 		req.body = []byte("{}")
 	}
 	for _, f := range fields {
-		value := reflect.ValueOf(in).FieldByIndex(f.Index)
+		value := in.FieldByIndex(f.Index)
 		switch {
 		case f.Place == wire.InPath:
 			req.path = strings.Replace(req.path, "{"+f.Name+"}", url.PathEscape(value.String()), 1)

@@ -24,8 +24,21 @@ type Route struct {
 // Handle returns the route of an operation. The handler runs after the caller was authorized and
 // the input was parsed. [Route.Err] reports an invalid declaration.
 func Handle[In, Out any](op wire.Op[In, Out], handler func(*Call, In) (Out, error)) Route {
-	r := Route{Spec: wire.Spec(op), Out: reflect.TypeFor[Out]()}
-	r.Fields, r.err = wire.Fields(reflect.TypeFor[In](), op.Path)
+	return newRoute(wire.Spec(op), reflect.TypeFor[In](), reflect.TypeFor[Out](), func(c *Call) (any, error) {
+		var in In
+		if err := c.bind(reflect.ValueOf(&in).Elem()); err != nil {
+			return nil, err
+		}
+		out, err := handler(c, in)
+		ensureItems(reflect.ValueOf(&out).Elem())
+		return out, err
+	})
+}
+
+// newRoute is the part of [Handle] that is not generic, so that the binary has one copy instead of one per operation.
+func newRoute(op wire.Spec, in, out reflect.Type, handle func(*Call) (any, error)) Route {
+	r := Route{Spec: op, Out: out, handle: handle}
+	r.Fields, r.err = wire.Fields(in, op.Path)
 	status := http.StatusOK
 	switch r.Out {
 	case reflect.TypeFor[wire.None]():
@@ -36,15 +49,6 @@ func Handle[In, Out any](op wire.Op[In, Out], handler func(*Call, In) (Out, erro
 	r.Status = cmp.Or(r.Status, status)
 	r.MaxBody = cmp.Or(r.MaxBody, wire.SmallBody)
 	r.Timeout = cmp.Or(r.Timeout, time.Minute)
-	r.handle = func(c *Call) (any, error) {
-		var in In
-		if err := c.bind(reflect.ValueOf(&in).Elem()); err != nil {
-			return nil, err
-		}
-		out, err := handler(c, in)
-		ensureItems(reflect.ValueOf(&out).Elem())
-		return out, err
-	}
 	return r
 }
 
