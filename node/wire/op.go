@@ -13,6 +13,8 @@ type Op[In, Out any] Spec
 
 // Spec is the part of an operation that does not depend on its types.
 type Spec struct {
+	_ [0]func() // makes it incomparable, so that the binary has no equality function for each operation
+
 	ID      string   // the OpenAPI operation ID, the audit log's action and the TypeScript function's name
 	Method  string   // the HTTP method
 	Path    string   // below /api/v1, with parameters in braces
