@@ -228,7 +228,7 @@ func (c *comparison) schema(name string, was, is object) {
 			}
 		}
 	}
-	c.required(name, requiredByDefault(was), requiredByDefault(is))
+	c.required(name, requiredByDefault(was), slices.Concat(requiredByDefault(is), requiredWithReleasedValues(was, is)))
 	for field, s := range at(was, "properties") {
 		now, there := at(is, "properties")[field]
 		if !there {
@@ -281,7 +281,7 @@ func (c *comparison) variants(name string, was, is object) {
 			}
 			variant := fmt.Sprintf("%s with %v", name, condition)
 			required := slices.Concat(asList(was["required"]), asList(at(old, "then")["required"]))
-			c.required(variant, required, slices.Concat(asList(is["required"]), asList(at(now, "then")["required"])))
+			c.required(variant, required, slices.Concat(asList(is["required"]), asList(at(now, "then")["required"]), requiredWithReleasedValues(was, is)))
 			for field := range at(was, "properties") {
 				if at(now, "then", "properties")[field] == false && at(old, "then", "properties")[field] != false {
 					c.fault("%s: the field %s is no longer allowed", variant, field)

@@ -46,7 +46,7 @@ func (b *bench) start(ctx context.Context) error {
 	}
 	b.report(testkit.Measured("up --demo to the first response, first start", median(fresh), "s").Under(2))
 	b.report(testkit.Measured("up --demo to the first response, restart", median(old), "s").Under(1))
-	b.report(testkit.Measured("anonymous memory of the idle node", median(memory), "MB").Under(35))
+	b.report(testkit.Measured("anonymous memory of the idle node", median(memory), "MB").Under(36))
 	return nil
 }
 

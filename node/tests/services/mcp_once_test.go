@@ -43,7 +43,7 @@ func TestMCPRepeatReturnsTheFirstResult(t *testing.T) {
 		a.text(a.API.RenameDefinition(t.Context(), d, api.RenameDefinition{Name: "renamed"}))
 	}
 	a.text(a.API.RotateKeys(t.Context(), api.RotateKeys{}))
-	a.succeeds("orders_pay", refundOf("1", "a"), first.text)
+	a.awaitResult("orders_pay", refundOf("1", "a"), first.text)
 	a.wantCalls("")
 }
 
