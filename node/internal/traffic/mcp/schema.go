@@ -86,7 +86,7 @@ func parseSchema(raw json.RawMessage) (object, error) {
 
 // isExtensible reports whether a schema describes an object to which a property can be added.
 func isExtensible(schema object) bool {
-	for _, keyword := range strings.Fields("$ref $dynamicRef allOf anyOf oneOf not if enum const propertyNames patternProperties minProperties maxProperties") {
+	for keyword := range strings.FieldsSeq("$ref $dynamicRef allOf anyOf oneOf not if enum const propertyNames patternProperties minProperties maxProperties") {
 		if schema[keyword] != nil {
 			return false
 		}
