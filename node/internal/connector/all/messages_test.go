@@ -29,7 +29,7 @@ import (
 const releasedMessages = "testdata/messages.json"
 
 // partnerFormats are the body formats whose fields are all the partner's.
-var partnerFormats = []string{"json", "auto", "xml", "form", "csv", "text", "binary", "jsonl", "lines", "fixed", "xlsx", "soap", "none"}
+var partnerFormats = []string{"json", "auto", "xml", "form", "csv", "text", "binary", "jsonl", "lines", "fixed", "xlsx", "soap", "mcp", "none"}
 
 // currentMessages returns the messages of each transport by name, with every field that the node can set.
 func currentMessages(t *testing.T) map[string]map[string][]byte {
