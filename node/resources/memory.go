@@ -81,8 +81,9 @@ func (m Memory) Machines(set int) int {
 // State is how many bytes the embedded Redis may take of the Go heap; 0: not bounded.
 func (m Memory) State() int64 { return m.Total / 16 }
 
-// FreeStart gives the memory that a start used back to the system.
-func FreeStart() { debug.FreeOSMemory() }
+// FreeStart returns the memory that a start used to the system. It does so half a second later, because esbuild
+// retains each build for 250 ms.
+func FreeStart() { time.AfterFunc(500*time.Millisecond, debug.FreeOSMemory) }
 
 const lookAtMemory = 500 * time.Millisecond
 
