@@ -33,6 +33,16 @@ func isRehearsed(kind, pointer string) bool {
 			"/file/columns", "/file/byte_positions", "/file/record_length",
 		}
 	}
+	return isWithin(pointer, fields)
+}
+
+// reshapesMessages reports whether a channel's field alters an input or a response outside the compared part.
+func reshapesMessages(pointer string) bool {
+	fields := []string{"/soap", "/xml", "/answer", "/status", "/headers", "/params", "/multipart", "/readings", "/hl7_exact", "/zato"}
+	return isWithin(pointer, fields) && !isRehearsed(kindChannel, pointer)
+}
+
+func isWithin(pointer string, fields []string) bool {
 	return slices.ContainsFunc(fields, func(field string) bool { return strings.HasPrefix(pointer+"/", field+"/") })
 }
 

@@ -21,6 +21,8 @@ type source struct {
 	NewName string `json:"new_name"` // in the proposed version
 	Service string `json:"service"`  // in the proposed version
 	Certain bool   `json:"certain"`  // it uses a changed definition by name, not only by a computed one
+	// Reshaped is set if a changed setting can alter its messages in a way that no sample shows.
+	Reshaped bool `json:"reshaped"`
 }
 
 // scope is what a change affects: the sources to rehearse, and what their samples cannot show.
@@ -35,12 +37,16 @@ type analysis struct {
 	before, after *odb.Snapshot
 	renamed       map[string]string // new names by old key
 	deleted       map[string]bool
+	reshaped      map[string]bool
 	changed       []string // keys, under their old and new names
 }
 
 // scopeOf returns the scope of a proposal.
 func scopeOf(ctx context.Context, cfg Config, p Proposal) scope {
-	a := analysis{before: p.Before, after: promote.After(p.Before, p.Planned), renamed: map[string]string{}, deleted: map[string]bool{}}
+	a := analysis{
+		before: p.Before, after: promote.After(p.Before, p.Planned),
+		renamed: map[string]string{}, deleted: map[string]bool{}, reshaped: map[string]bool{},
+	}
 	for _, c := range p.Planned {
 		switch c.Op {
 		case odb.Rename:
@@ -81,6 +87,7 @@ func (a *analysis) addChange(c odb.PlannedChange) {
 		switch {
 		case was && is:
 			a.omitFields(c, c.Name, fields)
+			a.reshaped[c.Key()] = c.Kind == kindChannel && slices.ContainsFunc(fields, reshapesMessages)
 		case is:
 			a.Omissions.add(rehearsals.Omission{Source: newName, Reason: rehearsals.ReasonNewSource})
 		case was:
@@ -124,7 +131,9 @@ func (a *analysis) addSources(deps *dependencies) {
 			a.omitSetting(d.Name, d.Key(), "The change affects "+d.Key()+", and the calls of MCP tools are not rehearsed.")
 		default:
 			isCertain := certain[d.Key()] || certain[d.Kind+"/"+newName]
-			a.Sources = append(a.Sources, source{Kind: d.Kind, Name: d.Name, NewName: newName, Service: service, Certain: isCertain})
+			a.Sources = append(a.Sources, source{
+				Kind: d.Kind, Name: d.Name, NewName: newName, Service: service, Certain: isCertain, Reshaped: a.reshaped[d.Key()],
+			})
 		}
 	}
 }

@@ -237,7 +237,8 @@ func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) t
 	if header := w.usedHeader(ctx, before.Service, sample.HiddenHeaders()); header != "" {
 		return trial.Result{Reason: rehearsals.ReasonRedacted, Detail: "the header " + header}
 	}
-	result := w.trial.Compare(ctx, sample.Time, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
+	arrival := trial.Arrival{Time: sample.Time, XMLResponse: sample.HasXMLResponse(before)}
+	result := w.trial.Compare(ctx, arrival, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
 		if proposed {
 			return w.cfg.Samples.Replay(ctx, sample, after, services, run)
 		}
@@ -245,6 +246,9 @@ func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) t
 	})
 	if result.Err != nil && ctx.Err() == nil {
 		result.Reason = samples.ReasonOf(result.Err)
+	}
+	if result.Outcome == trial.Equal && s.Reshaped {
+		return trial.Result{Reason: rehearsals.ReasonSetting, Detail: s.Kind + "/" + s.Name}
 	}
 	return result
 }

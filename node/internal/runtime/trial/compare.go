@@ -48,7 +48,7 @@ func (f *findings) compareResults(before, after *execution) {
 		stopped := b.stopped || a.stopped
 		f.upToFirstWrite = f.upToFirstWrite || stopped
 		if withResponses && !stopped {
-			f.compareJSON(place{}, b.body, a.body)
+			f.compareJSON(place{ordered: before.arrival.XMLResponse}, b.body, a.body)
 			f.compareJSON(place{field: "response"}, b.reply, a.reply)
 		}
 	}

@@ -27,8 +27,8 @@ type omission struct{ reason, detail string }
 
 // execution is what one version has done with a sample.
 type execution struct {
-	now      time.Time
-	received time.Time // of the sample
+	now     time.Time
+	arrival Arrival
 
 	values *engine.Repeatable
 

@@ -44,7 +44,7 @@ func beginIntegration(_ context.Context, o *observedCall, r request) (any, error
 	if o.running != nil { // a mapping has invoked another integration, whose writes it may depend on
 		return nil, o.stopAtWrite(r.call, r.operation, r.args)
 	}
-	received := e.received
+	received := e.arrival.Time
 	if r.call.Message != nil {
 		received = r.call.Message.Time
 	}

@@ -39,10 +39,16 @@ type Change struct {
 // It can be called several times for each version, and must build new calls each time.
 type Replay func(proposed bool, services *service.Registry, run func(ctx context.Context, c *service.Call, invalid error)) error
 
+// Arrival is what the calls of a sample do not show.
+type Arrival struct {
+	Time        time.Time
+	XMLResponse bool // the order of the response's members matters
+}
+
 // replayed is a sample that is being compared.
 type replayed struct {
-	replay   Replay
-	received time.Time
+	Arrival
+	replay Replay
 }
 
 // Rehearsal runs samples through both versions of a change, without effects. It compares one sample
@@ -98,13 +104,13 @@ func (h *Rehearsal) Reads() []string {
 }
 
 // Compare runs one sample through both versions. If ctx ends first, the reason is time_limit or canceled.
-func (h *Rehearsal) Compare(ctx context.Context, received time.Time, replay Replay) Result {
+func (h *Rehearsal) Compare(ctx context.Context, arrival Arrival, replay Replay) Result {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.responses.startSample()
 	limited, cancel := context.WithTimeout(ctx, maxSampleTime)
 	defer cancel()
-	result := h.compare(limited, replayed{replay, received})
+	result := h.compare(limited, replayed{arrival, replay})
 	switch err := limited.Err(); {
 	case errors.Is(err, context.DeadlineExceeded):
 		return Result{Reason: rehearsals.ReasonTimeLimit}
@@ -117,7 +123,7 @@ func (h *Rehearsal) Compare(ctx context.Context, received time.Time, replay Repl
 // CompareJob compares one run of a job that is due now, with each version's service and payload.
 func (h *Rehearsal) CompareJob(ctx context.Context, name string, before, after *odb.JobSpec) Result {
 	id := rand.Text()
-	return h.Compare(ctx, h.now, func(proposed bool, _ *service.Registry, run func(context.Context, *service.Call, error)) error {
+	return h.Compare(ctx, Arrival{Time: h.now}, func(proposed bool, _ *service.Registry, run func(context.Context, *service.Call, error)) error {
 		spec := before
 		if proposed {
 			spec = after

@@ -132,12 +132,12 @@ func (r *rig) rehearse(change trial.Change) *trial.Rehearsal {
 	return h
 }
 
-var received = time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC)
+var received = trial.Arrival{Time: time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC)}
 
 // message returns the replay of a topic's message.
 func message(ctx context.Context, name, input string) trial.Replay {
 	return func(_ bool, _ *service.Registry, run func(context.Context, *service.Call, error)) error {
-		m := &service.Message{ID: "m1", Source: "orders", Attempt: 1, Time: received}
+		m := &service.Message{ID: "m1", Source: "orders", Attempt: 1, Time: received.Time}
 		run(ctx, &service.Call{CID: "cid-12345", Service: name, Channel: "topic", Input: []byte(input), Message: m}, nil)
 		return nil
 	}

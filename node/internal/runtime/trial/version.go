@@ -51,7 +51,7 @@ func unavailable(name, language string) omission {
 
 // execute runs all calls of a sample, until one fails or cannot be rehearsed.
 func (v *version) execute(ctx context.Context, s replayed, now time.Time, seed string) *execution {
-	e := &execution{now: now, received: s.received, values: engine.NewRepeatable(now, seed)}
+	e := &execution{now: now, arrival: s.Arrival, values: engine.NewRepeatable(now, seed)}
 	err := s.replay(v.proposed, v.services.Registry, func(callCtx context.Context, c *service.Call, invalid error) {
 		if e.omission.reason != "" || e.failure != nil {
 			return

@@ -87,6 +87,12 @@ func (r *Replayer) decode(ctx context.Context, x *exchange) (rejection *problem.
 	return x.inputSOAP(ctx)
 }
 
+// RespondsInXML reports whether an HTTP channel encodes its response to a request as XML.
+func RespondsInXML(spec *odb.ChannelSpec, request http.Header) bool {
+	chosen := choose(request["Accept"], spec.Answer)
+	return spec.Body == odb.BodySOAP || chosen == formatXML || chosen == formatTextXML
+}
+
 // requestOf rebuilds the request of a sample. Its body is already decompressed.
 func requestOf(ctx context.Context, s *messagelog.Sample) (*http.Request, error) {
 	path, err := url.PathUnescape(s.Request.Path)

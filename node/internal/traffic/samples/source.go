@@ -65,6 +65,11 @@ func (s Sample) HiddenHeaders() []string {
 	return s.retained.HiddenHeaders()
 }
 
+// HasXMLResponse reports whether a channel with spec responds to the sample in XML.
+func (s Sample) HasXMLResponse(spec *odb.ChannelSpec) bool {
+	return s.retained != nil && s.retained.Request != nil && channel.RespondsInXML(spec, s.retained.Request.Header)
+}
+
 // listing is what the samples of one call of [Source.List] share.
 type listing struct {
 	channel   odb.Named[*odb.ChannelSpec]

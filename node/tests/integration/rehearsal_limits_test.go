@@ -37,3 +37,20 @@ export const greet = service({ name: "greet", handle: (ctx) => ({ text: "hello" 
 		t.Errorf("got %s; want the value to be redacted", shown)
 	}
 }
+
+func TestRehearsalOfAnXMLResponse(t *testing.T) {
+	t.Parallel()
+	const code = `import { service } from "@signalbox/sdk";
+export const pair = service({ name: "pair", handle: () => ({ a: 1, b: 2 }) });`
+	const channel = "{kind: channel, name: pair, spec: {method: POST, path: /pair, service: pair, answer: xml, messages: {samples: 1}"
+	s := newSiteWith(t, nodetest.Options{})
+	s.Deploy("pairs", code)
+	s.Apply(channel + "}}")
+	s.sendTo(s.Node, "/pair", "{}")
+
+	r := s.awaitSamples(packageChange("pairs", strings.Replace(code, "a: 1, b: 2", "b: 2, a: 1", 1)), "pair", 1)
+	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: 1})
+
+	r = s.rehearse(definitionChange(channel + ", xml: {root: other}}}"))
+	s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonSetting)
+}
