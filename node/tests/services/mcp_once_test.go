@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"sync"
+	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -47,6 +48,30 @@ func TestMCPRepeatReturnsTheFirstResult(t *testing.T) {
 	a.wantCalls("")
 }
 
+func TestMCPRepeatOnARecreatedChannel(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	first := a.succeeds("orders_pay", refundOf("1", "a"), "receipt-")
+	a.wantCalls("refund")
+	a.loseRefund("2")
+	a.text(a.API.DeleteDefinition(t.Context(), kittest.Must(a.API.Definition(t.Context(), "channel", "agents"))(t), ""))
+	a.Apply(toolChannel(orderTools, ""))
+	a.awaitResult("orders_pay", refundOf("1", "a"), first.text)
+	a.fails("orders_pay", refundOf("2", "2"), "tool.outcome_unknown")
+	a.wantCalls("")
+}
+
+func TestMCPInvalidResultRepeatsNoEffect(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	a.Deploy("orders", strings.Replace(toolCode, `input: Order, timeout: "5m",`, `input: Order, output: t.object({ receipt: t.int() }),`, 1))
+	for range 2 {
+		got := a.fails("orders_pay", refundOf("1", "a"), "tool.invalid_result", "has succeeded")
+		kittest.WantText(t, kittest.JSON(t, a.logged(got.cid)), "tool.invalid_result", "/receipt")
+	}
+	a.wantCalls("refund")
+}
+
 func TestMCPConcurrentRepeats(t *testing.T) {
 	t.Parallel()
 	a := newAgent(t)
@@ -84,7 +109,7 @@ func TestMCPRepeatAfterAFailure(t *testing.T) {
 
 	a.on("refund", status(http.StatusCreated))
 	for range 2 {
-		a.fails("orders_pay", refundOf("2", "b"), "orders.unprinted: refunded without a receipt")
+		a.fails("orders_pay", refundOf("2", "b"), "orders.unprinted: refunded without a receipt", "already written")
 	}
 	a.wantCalls("refund")
 }

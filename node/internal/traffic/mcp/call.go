@@ -24,6 +24,9 @@ type Caller struct {
 	Anonymous bool
 }
 
+// identityScope replaces the channel's ID in the identity of a call, so that recreating a channel repeats no effect.
+const identityScope = "mcp"
+
 func digest(parts ...string) string {
 	text := make([]byte, 0, 256)
 	for _, part := range parts {
@@ -37,7 +40,7 @@ func digest(parts ...string) string {
 // call runs a tool with its arguments, which are a JSON object.
 func (s *Server) call(ctx context.Context, r *Request, t *Tool, arguments []byte) outcome {
 	c, readOnly := r.Call, t.Annotations.ReadOnly
-	caller := digest(s.channel.ID, r.Caller.Security, r.Caller.Issuer, r.Caller.Name)
+	caller := digest(r.Caller.Security, r.Caller.Issuer, r.Caller.Name)
 	c.Service, c.Identity.Agent = t.Service, service.Agent{Caller: caller, ReadOnly: readOnly}
 	switch {
 	case r.Caller.Anonymous && (!readOnly || t.Service == ""):
@@ -61,7 +64,7 @@ func (s *Server) call(ctx context.Context, r *Request, t *Tool, arguments []byte
 	if t.Workflow {
 		c.Input = sorted // a run's default ID depends on the text of its input
 	}
-	c.Identity.ID, c.Identity.Channel, c.Identity.Repeatable = digest(caller, t.Service, requestID), s.channel.ID, true
+	c.Identity.ID, c.Identity.Channel, c.Identity.Repeatable = digest(caller, t.Service, requestID), identityScope, true
 	c.Exchange.Track(trace.Key{Name: requestIDName, Value: requestID})
 	return s.cfg.callOnce(ctx, c, t, digest(string(sorted)))
 }

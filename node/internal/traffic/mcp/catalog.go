@@ -75,7 +75,11 @@ func (s *Server) newCatalog() *catalog {
 	var tools []Tool
 	tools, c.faults = Tools(s.channel.S, c.running)
 	for i := range tools {
-		c.byName[tools[i].Name] = &tools[i]
+		t := &tools[i]
+		c.byName[t.Name] = t
+		if t.OutputSchema != nil {
+			t.output, _ = service.NewValidator(t.OutputSchema) // the deployment has checked the schema
+		}
 	}
 	c.handler = sync.OnceValue(func() http.Handler { return newHandler(tools, s.cfg.Version) })
 	return c

@@ -50,6 +50,7 @@ func (cfg *Config) callOnce(ctx context.Context, c *service.Call, t *Tool, argum
 	case !effect:
 		claim.Abandon(ctx)
 	case certain && isReadable(o.status(), o.err.Code):
+		o.text += "\n" + partlyDone
 		failure, _ := json.Marshal(storedFailure{o.status(), o.err.Code, o.text}) //nolint:errcheck // plain values
 		claim.Complete(ctx, outcomes.ToolResult{Failure: failure})
 	case t.Workflow:

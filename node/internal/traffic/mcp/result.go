@@ -25,12 +25,15 @@ const (
 	codeUnknownOutcome = "tool.outcome_unknown"   // 409
 	codeNoResult       = "tool.no_result"         // 409: it has completed
 	codeNotResent      = "tool.not_resent"        // 409
+	codeInvalidResult  = "tool.invalid_result"    // 500: it has completed
 	codeUnknownRun     = "tool.run_not_found"     // 404
 	codeErrorStatus    = "error_status"           // the service has set a status of 400 or above
 )
 
 // maxErrorText limits what an agent reads of an error, in bytes.
 const maxErrorText = 8 << 10
+
+const partlyDone = "The call had already written data. Do not repeat it under another request_id."
 
 const doNotRepeat = "It may have taken effect, and an operator will check that. Do not repeat it under another request_id; repeat it later with the same one."
 
@@ -91,6 +94,7 @@ func explain(c *service.Call, t *Tool, e *service.Error) string {
 	switch {
 	case fromValidation && e.Code == service.CodeInvalid && !c.Begun():
 		return e.Code + ": " + describeFaults(t, faults) + e.Omitted()
+	case e.Code == service.CodeInvalid && t.validatesInput && !fromValidation: // such as by a pydantic model
 	case fromValidation, e.Cause != nil, e.Unconfirmed(), !isReadable(e.HTTPStatus(), e.Code):
 		return opaque(e.Code, c.CID)
 	}
@@ -115,7 +119,8 @@ func isReadable(status int, code string) bool {
 		return true
 	}
 	isOwn := func(prefix string) bool { return strings.HasPrefix(code, prefix) }
-	own := []string{service.CodeNotFound, service.CodeCanceled, service.CodeTooLarge, service.CodeSQL, service.CodeInternal, ""}
+	// Once the service runs, invalid input is that of a service that it invokes.
+	own := []string{service.CodeInvalid, service.CodeNotFound, service.CodeCanceled, service.CodeTooLarge, service.CodeSQL, service.CodeInternal, ""}
 	return !slices.Contains(own, code) && !slices.ContainsFunc(strings.Fields("outgoing_ blob_ once. lock. kv. cache. secret. topic. workflow."), isOwn)
 }
 
@@ -131,6 +136,31 @@ func describeFaults(t *Tool, faults odb.Faults) string {
 	return textlimit.Bytes(strings.Join(lines, "; "), maxErrorText)
 }
 
+// structure returns an output as structured content.
+func (t *Tool) structure(output []byte) []byte {
+	if t.wrapsOutput || !isObject(output) {
+		return slices.Concat([]byte(`{"`+resultName+`":`), output, []byte("}"))
+	}
+	return output
+}
+
+// checkResult replaces a result that violates the tool's output schema. A client would reject it with an error that
+// no operator sees, and that invites the agent to repeat the effect.
+func (o outcome) checkResult(c *service.Call, t *Tool) outcome {
+	if o.err != nil || t.output == nil {
+		return o
+	}
+	violations := t.output.Violations(t.structure(o.output))
+	if len(violations) == 0 {
+		return o
+	}
+	first := violations[0]
+	err := service.Errorf(http.StatusInternalServerError, codeInvalidResult,
+		"the service has succeeded, but its result violates its output type (%s %s); correct the service or the type", first.Pointer(), first.Message)
+	text := fmt.Sprintf("%s: the call has succeeded, but its result cannot be shown (correlation ID %s). Do not repeat it under another request_id.", err.Code, c.CID)
+	return outcome{err: err, text: text}
+}
+
 // appendResult appends the members of a CallToolResult. Clients that ignore structured content read the same JSON
 // as text.
 func (o outcome) appendResult(dst []byte, t *Tool) []byte {
@@ -138,10 +168,7 @@ func (o outcome) appendResult(dst []byte, t *Tool) []byte {
 	if o.err != nil {
 		return append(ordered.AppendText(dst, o.text), `}],"isError":true`...)
 	}
-	structured := o.output
-	if t.wrapsOutput || !isObject(structured) {
-		structured = slices.Concat([]byte(`{"`+resultName+`":`), structured, []byte("}"))
-	}
+	structured := t.structure(o.output)
 	dst = append(ordered.AppendText(dst, string(structured)), `}],"structuredContent":`...)
 	return append(dst, structured...)
 }

@@ -119,7 +119,7 @@ func (s *Server) serveCall(ctx context.Context, r *Request, m *message) Response
 	if !isObject(arguments) {
 		return protocolError(m.id, rpcInvalidParams, "arguments must be an object")
 	}
-	return s.respond(r, m, t, s.call(ctx, r, t, arguments))
+	return s.respond(r, m, t, s.call(ctx, r, t, arguments).checkResult(r.Call, t))
 }
 
 // respond encodes the result of a tool call.

@@ -39,14 +39,14 @@ func (s *Server) readRun(ctx context.Context, caller string, arguments []byte) o
 	}
 	isListed := func(t odb.MCPTool) bool { return t.Service == in.Workflow || t.Service == run.Workflow }
 	if err != nil || !slices.ContainsFunc(s.channel.S.MCP.Tools, isListed) {
-		return rejection(http.StatusNotFound, codeUnknownRun, "you have started no such run on this channel, or it has expired")
+		return rejection(http.StatusNotFound, codeUnknownRun, "you have started no such run of this channel's workflows, or it has expired")
 	}
 	status := runStatus{Workflow: run.Workflow, ID: in.ID, State: run.State, Finished: run.State.Finished(), Question: run.Question}
 	switch e := run.Error; {
 	case run.State == odb.WorkflowDone:
 		status.Result = run.Result
 	case run.State != odb.WorkflowFailed || e == nil:
-	case isReadable(e.Status, e.Code) && e.Code != service.CodeInvalid: // that would be the input of a step
+	case isReadable(e.Status, e.Code):
 		status.Error = e.Code + ": " + e.Message
 	default:
 		status.Error = opaque(e.Code, run.CID)

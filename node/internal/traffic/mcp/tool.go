@@ -32,6 +32,10 @@ type Tool struct {
 
 	wrapsInput  bool // the service's input is the argument "input"
 	wrapsOutput bool // its output is the member "result"
+
+	validatesInput bool // the service can reject its input after it has begun
+
+	output *service.Validator // of OutputSchema; only a server sets it
 }
 
 // Annotations tell a client whether it should ask its user before a call.
@@ -54,6 +58,7 @@ func Tools(spec *odb.ChannelSpec, services Services) (tools []Tool, faults odb.F
 			faults.Add("/mcp/tools/"+strconv.Itoa(i)+"/service", "%s cannot be a tool: %v", listed.Service, err)
 			continue
 		}
+		tool.validatesInput = info.Engine == "python"
 		tools = append(tools, tool)
 	}
 	if slices.ContainsFunc(tools, func(t Tool) bool { return t.Workflow }) {

@@ -77,6 +77,7 @@ func TestOnlyRejectionsAreExplained(t *testing.T) {
 		"failure":         {service.Errorf(502, "orders.backend", secret), false},
 		"missing service": {service.Errorf(404, service.CodeNotFound, secret), false},
 		"constraint":      {service.Errorf(409, service.CodeSQL, secret), false},
+		"nested input":    {service.Errorf(400, service.CodeInvalid, secret), false},
 		"lock":            {service.Errorf(409, "lock.busy", secret), false},
 		"with a cause":    {&service.Error{Status: 400, Code: "orders.bad", Message: secret, Cause: odb.Errorf(odb.Invalid, "a", "b", "c")}, false},
 	} {

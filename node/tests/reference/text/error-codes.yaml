@@ -97,6 +97,9 @@
     - code: tool.caller_unknown
       status: [403]
       meaning: The tool writes or reads runs, and the token or certificate names no user.
+    - code: tool.invalid_result
+      status: [500]
+      meaning: The service has succeeded, but its result violates its output type. Correct the service or the type.
     - code: tool.no_result
       status: [409]
       meaning: The call with this `request_id` has taken effect, but its result was not stored.
@@ -114,7 +117,7 @@
       meaning: The caller has used this `request_id` for this tool with other arguments.
     - code: tool.run_not_found
       status: [404]
-      meaning: The caller has not started this run on this channel, or retention has deleted it.
+      meaning: The caller has not started this run, the channel does not list its workflow, or retention has deleted it.
     - code: tool.running
       status: [409]
       meaning: The call with this `request_id` is still running. Repeat it later.
