@@ -14,6 +14,13 @@ import (
 	"signalbox.internal/node/wire/todo"
 )
 
+func TestMCPStatusHasTheReasonOfADeliberateFailure(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	a.succeeds("flow", refundOf("denied", "a"))
+	a.awaitResult("workflow_status", runOf("denied"), "refunds are closed")
+}
+
 func TestMCPApproval(t *testing.T) {
 	t.Parallel()
 	a := newAgent(t)

@@ -138,12 +138,25 @@ func (a agent) loseRefund(no string) api.Message {
 	return a.logged(got.cid)
 }
 
+func TestMCPReleasedCallRetainsItsArguments(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	a.loseRefund("1")
+	a.text(a.API.ReleaseOnce(t.Context(), api.OnceDecision{Key: a.unknownOutcome().Key, NoResend: true}))
+	a.fails("orders_pay", refundOf("2", "1"), "tool.request_id_reused")
+	a.wantCalls("")
+	a.succeeds("orders_pay", refundOf("1", "1"), "receipt-")
+	a.wantCalls("refund")
+}
+
 func TestMCPUnknownOutcome(t *testing.T) {
 	t.Parallel()
 	a := newAgent(t)
 	a.loseRefund("settled")
 	record := a.unknownOutcome()
 	kittest.WantText(t, kittest.JSON(t, record), `"service":"orders.pay"`, `"connection":"partner"`, `"request_id"`)
+	shown := kittest.Must(a.API.OnceRecords(t.Context(), api.OnceQuery{Lost: true}))(t)
+	kittest.WantText(t, shown.Items[0].Value, `"no":"settled"`)
 	a.text(a.API.SettleOnce(t.Context(), api.OnceDecision{Key: record.Key, Result: json.RawMessage(`{"receipt":"manual"}`)}))
 	a.succeeds("orders_pay", refundOf("settled", "settled"), `{"receipt":"manual"}`)
 	a.wantCalls("")

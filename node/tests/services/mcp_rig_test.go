@@ -35,6 +35,7 @@ export const flow = workflow({
   name: "flow", doc: "Requests a refund.", input: Order, id: (o) => o.no, signals: { approved: t.any(), noted: t.any() },
   run(w, order) {
     if (order.no.startsWith("noted")) w.wait("noted");
+    if (order.no === "denied") w.fail("refunds are closed");
     w.wait("approved", { ask: "Refund " + order.no + "?" });
     w.step("pay", pay, order);
     return { refunded: order.no };

@@ -49,19 +49,19 @@ func (l *Ledger) hidesValues(channel string) bool {
 }
 
 // setContentRule notes on d whether the message's settings allow storing content.
-func (t *Tracker) setContentRule(d *details) {
+func (l *Ledger) setContentRule(d *details, root *service.Call) {
 	channel := ""
-	if e := t.root.Exchange; e != nil {
+	if e := root.Exchange; e != nil {
 		channel = cmp.Or(e.Channel, e.StartedBy)
 	}
-	d.Channel = t.ledger.channelID(channel)
-	d.Hidden = t.ledger.hidesValues(channel)
+	d.Channel = l.channelID(channel)
+	d.Hidden = l.hidesValues(channel)
 }
 
 // setValue adds a written value to d. Its text is stored only if the message's settings allow that.
 func (t *Tracker) setValue(d *details, to service.DeviceWrite) {
 	l := t.ledger
-	t.setContentRule(d)
+	t.ledger.setContentRule(d, t.root)
 	d.Value = digest(string(to.Value))
 	if !d.Hidden {
 		d.Text = textlimit.Bytes(l.cfg.Secrets.Mask(to.Text), maxSource)
@@ -95,7 +95,7 @@ func (l *Ledger) show(ctx context.Context, o odb.Once, p content.Permission) api
 	switch {
 	case d.Encrypted != nil:
 		r.Withheld = outcomeswire.WithheldKey
-	case !isWrite(o.Key) && !isMail(o.Key):
+	case !isWrite(o.Key) && !isMail(o.Key) && !isToolCall(o.Key):
 	case d.Hidden || l.hidesValues(l.channelName(d.Channel)):
 		r.Withheld = outcomeswire.WithheldSettings
 	case !p.Granted():

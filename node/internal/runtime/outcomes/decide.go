@@ -130,6 +130,9 @@ func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, e
 		if isWrite(o.Key) {
 			to.State = ""
 		}
+		if isToolCall(o.Key) {
+			to.Answer = l.releasedToolCall(ctx, o)
+		}
 		changes = append(changes, odb.OnceChange{From: &o, To: to})
 	}
 	if o.State == odb.OnceDone {

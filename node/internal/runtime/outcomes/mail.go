@@ -209,7 +209,7 @@ func (r *mailRecord) describe(to mailoutcome.Transaction) {
 	} else {
 		d.Keys = t.businessKeys()
 	}
-	t.setContentRule(d)
+	t.ledger.setContentRule(d, t.root)
 	t.noteCorrection(d)
 	if !d.Hidden {
 		mask := t.ledger.cfg.Secrets.Mask

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/textlimit"
 )
 
 const (
@@ -19,6 +20,9 @@ const (
 
 	// MaxToolResult is the size in bytes of the largest result that is stored. Its record is encoded twice.
 	MaxToolResult = 512 << 10
+
+	// maxArgumentsText is how many bytes of a call's arguments an operator can see.
+	maxArgumentsText = 500
 
 	// toolClaimTTL is how long after its last renewal a call counts as interrupted.
 	toolClaimTTL = 10 * time.Second
@@ -88,20 +92,22 @@ func (l *Ledger) tryToolCall(ctx context.Context, key string, t ToolCall) (*Tool
 		return nil, ToolResult{}, err
 	}
 	resent := t.Call.RepeatID != ""
-	if o.State == "" || o.State == odb.OnceDone && o.Left <= 0 {
-		if released := o.State == odb.OnceDone && len(o.Answer) == 0; resent && !released {
+	d := detailsOf(o)
+	if o.State == "" || o.State == odb.OnceDone && o.Left <= 0 && !d.Send {
+		if resent {
 			return nil, ToolResult{}, ErrNotReleased
 		}
 		claim, err := l.claimToolCall(ctx, key, t, o)
 		return claim, ToolResult{}, err
 	}
-	d := detailsOf(o)
 	l.decrypt(ctx, &d)
 	switch {
 	case d.Encrypted != nil:
 		return nil, ToolResult{}, fmt.Errorf("decrypt the record %s: this node lacks its key", key)
 	case d.Value != "" && t.Arguments != "" && d.Value != t.Arguments:
 		return nil, ToolResult{}, ErrOtherArguments
+	case d.Send:
+		t.Arguments = d.Value // a resend has none
 	case o.State == odb.OnceDone:
 		return nil, d.Tool, nil
 	case o.State == odb.OnceBegun:
@@ -119,6 +125,7 @@ func (l *Ledger) claimToolCall(ctx context.Context, key string, t ToolCall, old 
 	c := &ToolClaim{ledger: l, call: t.Call, doubtful: old.State == odb.OnceLost, stop: func() {}}
 	c.details = details{At: l.cfg.Now(), Idempotent: t.Idempotent}
 	c.details.Value, c.details.Keys = t.Arguments, businessKeysOf(t.Call)
+	l.describeArguments(&c.details, t.Call)
 	c.record = odb.Once{Key: key, Holder: Holder(l.cfg.Node, t.Call), State: odb.OnceBegun, Left: toolClaimTTL, Answer: c.details.encode()}
 	change := odb.OnceChange{To: c.record, Holders: []string{c.record.Holder}}
 	if old.State != "" {
@@ -144,12 +151,21 @@ func (l *Ledger) claimToolCall(ctx context.Context, key string, t ToolCall, old 
 	return c, nil
 }
 
+// describeArguments adds the input of a call to d, if its channel's settings allow storing content. A node that
+// fails during the call leaves no message.
+func (l *Ledger) describeArguments(d *details, c *service.Call) {
+	l.setContentRule(d, c)
+	if !d.Hidden {
+		d.Text = textlimit.Bytes(l.cfg.Secrets.Mask(string(c.Input)), maxArgumentsText)
+	}
+}
+
 // Complete stores the result for [DefaultKeep]. One that is too large is omitted.
 func (c *ToolClaim) Complete(ctx context.Context, result ToolResult) {
 	if len(result.Output)+len(result.Failure) <= MaxToolResult {
 		c.details.Tool = result
 	}
-	c.details.At, c.details.Keys = c.ledger.cfg.Now(), nil
+	c.details.At, c.details.Keys, c.details.Text = c.ledger.cfg.Now(), nil, ""
 	c.record.Left = DefaultKeep
 	c.end(ctx, odb.OnceDone)
 }
@@ -190,6 +206,15 @@ func (c *ToolClaim) end(ctx context.Context, state odb.OnceState) {
 		c.ledger.cfg.Log.WarnContext(ctx, "a tool call has ended after its claim had expired and was replaced; check the remote system for a duplicate",
 			"key", to.Key, "cid", c.call.CID)
 	}
+}
+
+// releasedToolCall returns the details that replace those of o. Its ID remains bound to its arguments.
+func (l *Ledger) releasedToolCall(ctx context.Context, o odb.Once) []byte {
+	old := detailsOf(o)
+	l.decrypt(ctx, &old)
+	released := details{Send: true}
+	released.Value = old.Value
+	return released.encode()
 }
 
 // settleToolCall stores the result that an operator has given for o. With null, the result is not available.

@@ -16,6 +16,9 @@ type Runs interface {
 	ReadAgentRun(ctx context.Context, caller, workflow, id string) (workflow.AgentRun, error)
 }
 
+// codeDeliberate is the code of w.fail, whose message is the outcome of the run, such as a denied approval.
+const codeDeliberate = "workflow.failed"
+
 // runStatus is the result of the generated tool.
 type runStatus struct {
 	Workflow string            `json:"workflow"`
@@ -46,7 +49,7 @@ func (s *Server) readRun(ctx context.Context, caller string, arguments []byte) o
 	case run.State == odb.WorkflowDone:
 		status.Result = run.Result
 	case run.State != odb.WorkflowFailed || e == nil:
-	case isReadable(e.Status, e.Code):
+	case e.Code == codeDeliberate, isReadable(e.Status, e.Code):
 		status.Error = e.Code + ": " + e.Message
 	default:
 		status.Error = opaque(e.Code, run.CID)

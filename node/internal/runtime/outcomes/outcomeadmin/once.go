@@ -22,7 +22,8 @@ func (h Handlers) listOnce(c *endpoint.Call, in outcomeswire.ListOnceInput) (api
 	page, err := h.Ledger.ListWithSteps(c.Context(), in, h.Workflows, c.Content())
 	var read []string
 	for _, r := range page.Items {
-		if (r.Kind == "write" || r.Kind == "mail" || r.Kind == "hl7") && r.Withheld == "" {
+		hasContent := r.Kind == "write" || r.Kind == "mail" || r.Kind == "hl7" || r.Value != "" // a tool call has its arguments
+		if hasContent && r.Withheld == "" {
 			read = append(read, r.Key)
 		}
 	}
