@@ -23,7 +23,7 @@ export function Outcomes({ cluster, item, start, acts }: ItemProps): ReactNode {
     return (
       <li key={record.key}>
         <div className="grow">
-          <code>{operation(record)}</code> {record.keys && businessKeys(record)}
+          <code className="operation">{operation(record)}</code> {record.keys && businessKeys(record)}
           <div className="row wrap small quiet">{time(record.at)}{record.cid && <a href={traceAt(cluster.id, record.cid)}>{t('workflows.message')}</a>}</div>
         </div>
         {acts && (['release', 'settle'] as const).map((verb) => (

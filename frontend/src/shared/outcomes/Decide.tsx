@@ -59,7 +59,7 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
 function Operation({ record }: { record: OnceRecord }) {
   return (
     <>
-      <p><code>{operation(record)}</code></p>
+      <p><code className="operation">{operation(record)}</code></p>
       <Withheld record={record} />
       {record.connection && <p>{t('outcomes.column.connection')}: {record.connection}</p>}
       {record.keys && <p>{t('outcomes.column.keys')}: {businessKeys(record)}</p>}
