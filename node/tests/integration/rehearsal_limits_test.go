@@ -31,6 +31,11 @@ export const greet = service({ name: "greet", handle: (ctx) => ({ text: "hello" 
 	r = s.rehearse(returning(`text: ctx.http?.headers["x-session-id"] === "aB1" ? "hi" : "hello"`))
 	s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonRedacted)
 
+	s.Apply(`{kind: variable, name: header, spec: {value: X-Session-Id}}`)
+	r = s.rehearse(returning(`text: "hel" + "lo"`))
+	s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonRedacted)
+	s.Apply(`{kind: variable, name: header, spec: {value: X-Tenant}}`)
+
 	r = s.rehearse(returning(`text: "hello", iban: "DE-123"`))
 	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: 1})
 	if shown := kittest.JSON(t, r); strings.Contains(shown, "DE-123") {
@@ -53,4 +58,19 @@ export const pair = service({ name: "pair", handle: () => ({ a: 1, b: 2 }) });`
 
 	r = s.rehearse(definitionChange(channel + ", xml: {root: other}}}"))
 	s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonSetting)
+}
+
+func TestRehearsalOfAnotherDestination(t *testing.T) {
+	t.Parallel()
+	s := newSiteWith(t, nodetest.Options{})
+	s.connectPartner()
+	s.Deploy("relay", `import { service } from "@signalbox/sdk";
+export const relay = service({ name: "relay", handle: (ctx) => ctx.conn.http("api").post("/orders").status });`)
+	const channel = "{kind: channel, name: relay, spec: {method: POST, path: /relay, service: relay, messages: {samples: 1}"
+	s.Apply(channel + "}}")
+	s.sendTo(s.Node, "/relay", "{}")
+	for _, change := range []string{`{kind: outgoing, name: api, spec: {url: "http://other.example"}}`, channel + ", async: true}}"} {
+		r := s.awaitSamples(definitionChange(change), "relay", 1)
+		s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonSetting)
+	}
 }

@@ -119,7 +119,7 @@ func (d *dependencies) addUses(user string, uses []service.Use) {
 
 // codeKeys returns the changed definitions that code can use.
 func (d *dependencies) codeKeys() (keys []string) {
-	for _, kind := range []string{kindService, "outgoing", "dictionary", "cache", odb.KindVariable, odb.KindSecret} {
+	for _, kind := range []string{kindService, kindOutgoing, "dictionary", "cache", odb.KindVariable, odb.KindSecret} {
 		keys = append(keys, keysOfKind(d.changed, kind)...)
 	}
 	return keys

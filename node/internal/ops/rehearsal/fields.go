@@ -13,6 +13,8 @@ const (
 	kindChannel = "channel"
 	kindJob     = "job"
 	kindService = "service"
+
+	kindOutgoing = "outgoing"
 )
 
 // isRehearsed reports whether a rehearsal shows the effect of a field. A field that is not listed here is reported
@@ -36,10 +38,12 @@ func isRehearsed(kind, pointer string) bool {
 	return isWithin(pointer, fields)
 }
 
-// reshapesMessages reports whether a channel's field alters an input or a response outside the compared part.
+// reshapesMessages reports whether a channel's field may alter an input or a response outside the compared part.
+// That includes every field that is not known to be harmless.
 func reshapesMessages(pointer string) bool {
-	fields := []string{"/soap", "/xml", "/answer", "/status", "/headers", "/params", "/multipart", "/readings", "/hl7_exact", "/zato"}
-	return isWithin(pointer, fields) && !isRehearsed(kindChannel, pointer)
+	harmless := strings.Fields(`/method /path /max_body /track /security /cors /allow_ips /rate_limit /balancing /messages /compress
+		/timeout /max_in_flight /attempts /backoff /max_wait /pause_after /nodes /expect_every`)
+	return !isWithin(pointer, harmless) && !isRehearsed(kindChannel, pointer)
 }
 
 func isWithin(pointer string, fields []string) bool {

@@ -21,7 +21,7 @@ type source struct {
 	NewName string `json:"new_name"` // in the proposed version
 	Service string `json:"service"`  // in the proposed version
 	Certain bool   `json:"certain"`  // it uses a changed definition by name, not only by a computed one
-	// Reshaped is set if a changed setting can alter its messages in a way that no sample shows.
+	// Reshaped is set if a changed setting or connection can alter its messages in a way that no sample shows.
 	Reshaped bool `json:"reshaped"`
 }
 
@@ -37,16 +37,13 @@ type analysis struct {
 	before, after *odb.Snapshot
 	renamed       map[string]string // new names by old key
 	deleted       map[string]bool
-	reshaped      map[string]bool
+	reshaping     []string // the keys of changed channels and connections; see [source.Reshaped]
 	changed       []string // keys, under their old and new names
 }
 
 // scopeOf returns the scope of a proposal.
 func scopeOf(ctx context.Context, cfg Config, p Proposal) scope {
-	a := analysis{
-		before: p.Before, after: promote.After(p.Before, p.Planned),
-		renamed: map[string]string{}, deleted: map[string]bool{}, reshaped: map[string]bool{},
-	}
+	a := analysis{before: p.Before, after: promote.After(p.Before, p.Planned), renamed: map[string]string{}, deleted: map[string]bool{}}
 	for _, c := range p.Planned {
 		switch c.Op {
 		case odb.Rename:
@@ -79,6 +76,9 @@ func (a *analysis) addChange(c odb.PlannedChange) {
 	if c.Op == odb.Rename {
 		a.changed = append(a.changed, c.Kind+"/"+newName)
 	}
+	if c.Kind == kindOutgoing && len(fields) > 0 || c.Kind == kindChannel && slices.ContainsFunc(fields, reshapesMessages) {
+		a.reshaping = append(a.reshaping, c.Key())
+	}
 	switch c.Kind {
 	case kindChannel, kindJob:
 		_, was := enabledService(a.before, c.Kind, c.Name)
@@ -87,7 +87,6 @@ func (a *analysis) addChange(c odb.PlannedChange) {
 		switch {
 		case was && is:
 			a.omitFields(c, c.Name, fields)
-			a.reshaped[c.Key()] = c.Kind == kindChannel && slices.ContainsFunc(fields, reshapesMessages)
 		case is:
 			a.Omissions.add(rehearsals.Omission{Source: newName, Reason: rehearsals.ReasonNewSource})
 		case was:
@@ -119,6 +118,7 @@ func (a *analysis) omitSetting(source, key, why string) {
 // addSources adds the channels and jobs that may use a changed definition.
 func (a *analysis) addSources(deps *dependencies) {
 	affected, certain := deps.possibleUsers.reach(a.changed...), deps.users.reach(a.changed...)
+	reshaped := deps.possibleUsers.reach(a.reshaping...)
 	for d := range a.before.All() {
 		newName := cmp.Or(a.renamed[d.Key()], d.Name)
 		_, was := enabledService(a.before, d.Kind, d.Name)
@@ -132,7 +132,7 @@ func (a *analysis) addSources(deps *dependencies) {
 		default:
 			isCertain := certain[d.Key()] || certain[d.Kind+"/"+newName]
 			a.Sources = append(a.Sources, source{
-				Kind: d.Kind, Name: d.Name, NewName: newName, Service: service, Certain: isCertain, Reshaped: a.reshaped[d.Key()],
+				Kind: d.Kind, Name: d.Name, NewName: newName, Service: service, Certain: isCertain, Reshaped: reshaped[d.Key()],
 			})
 		}
 	}

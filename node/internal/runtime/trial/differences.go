@@ -222,7 +222,7 @@ func (f *findings) compareDocuments(at place, before, after string) bool {
 	count := f.count
 	at.ordered = format == "xml"
 	f.compareValues(at, b, a)
-	return f.count > count || format == "json"
+	return f.count > count
 }
 
 var formText = regexp.MustCompile(`^[\w.%\[\]+-]+=[^&=\s]*(&[\w.%\[\]+-]+=[^&=\s]*)+$`)

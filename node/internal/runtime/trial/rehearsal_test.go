@@ -43,6 +43,7 @@ var serviceCases = map[string]struct {
 	"elsewhere": {current: `ctx.publish("a", 1)`, proposed: `ctx.publish("b", 1)`, want: `different up to the write; removed topic.publish a {"topic":"a","body":1} >; added topic.publish b *`},
 	"dropped":   {current: `ctx.kv.set("k", 1)`, proposed: `return`, want: "different up to the write; removed kv.set *"},
 	"xml":       {current: `api.post("/o", {text: "<o><p>1</p></o>"})`, proposed: `api.post("/o", {text: "<o><p>2</p></o>"})`, want: `different up to the write; changed http.request api text.o.p "1" > "2"`},
+	"spacing":   {current: `api.post("/o", {text: "[1]"})`, proposed: `api.post("/o", {text: "[1] "})`, want: `different up to the write; changed http.request api text "[1]" > "[1] "`},
 	"form":      {current: `api.post("/o", {text: "a=1&b=2"})`, proposed: `api.post("/o", {text: "a=1&b=3"})`, want: `different up to the write; changed http.request api text.b "2" > "3"`},
 	"sql": {
 		current:  `ctx.conn.sql("db").transaction((tx: any) => tx.one("WITH d AS (DELETE FROM t WHERE a = :a RETURNING a) SELECT * FROM d", {a: 1}))`,
