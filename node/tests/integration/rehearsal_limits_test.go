@@ -41,6 +41,13 @@ export const greet = service({ name: "greet", handle: (ctx) => ({ text: "hello" 
 	if shown := kittest.JSON(t, r); strings.Contains(shown, "DE-123") {
 		t.Errorf("got %s; want the value to be redacted", shown)
 	}
+
+	r = s.rehearse(returning(`text: "PRIVATE"`))
+	kittest.WantText(t, kittest.JSON(t, r), "PRIVATE")
+	s.Apply(`{kind: channel, name: greet, spec: {method: POST, path: /greet, service: greet, messages: {content: none}}}`)
+	testkit.Eventually(t, "the example is hidden", func() bool {
+		return !strings.Contains(kittest.JSON(t, showRehearsal(t, s.API, r.ID)), "PRIVATE")
+	})
 }
 
 func TestRehearsalOfAnXMLResponse(t *testing.T) {

@@ -114,7 +114,12 @@ func (m *Manager) Show(ctx context.Context, id string) (rehearsals.Rehearsal, Us
 		}
 		parts[i] = local.partOf(node, reply)
 	}
-	return combine(h, parts), h.User, nil
+	out := combine(h, parts)
+	for i, d := range out.Differences { // a rule can have become stricter since the comparison
+		example := &out.Differences[i].Example
+		example.Before, example.After = m.cfg.redact(d.Source, d.Field, example.Before, example.After)
+	}
+	return out, h.User, nil
 }
 
 // partOf returns the part that a node reported. If it reported none, the result is its latest known part, so that

@@ -10,6 +10,17 @@ import (
 // excerptLead is how many bytes of an excerpt precede the first difference.
 const excerptLead = 64
 
+// redact applies the content rule of a source to the values of a difference.
+func (cfg Config) redact(source, field string, before, after json.RawMessage) (_, _ json.RawMessage) {
+	if before != nil {
+		before = cfg.Redact(source, field, before)
+	}
+	if after != nil {
+		after = cfg.Redact(source, field, after)
+	}
+	return before, after
+}
+
 // exampleValues returns the values of a difference without secrets. A long one becomes an excerpt, as text, that
 // includes the first position at which they differ.
 func exampleValues(before, after json.RawMessage, mask func(string) string) (_, _ json.RawMessage) {

@@ -191,7 +191,9 @@ func (w *worker) compareNext(ctx context.Context, b *backlog, allowance time.Dur
 	if err := w.check(ctx); err != nil {
 		return err
 	}
-	w.redact(from.Name, result.Differences)
+	for i, d := range result.Differences { // their values can come from reads, which no sample has
+		result.Differences[i].Before, result.Differences[i].After = w.cfg.redact(from.Name, d.Field, d.Before, d.After)
+	}
 	dropped := b.advance(result.Outcome, took)
 	w.entry.update(func(p *part) {
 		p.record(b.index, sample.ID, result, w.cfg.Mask)
@@ -203,18 +205,6 @@ func (w *worker) compareNext(ctx context.Context, b *backlog, allowance time.Dur
 		backoff.Sleep(ctx, min(yieldFactor*took, maxYield))
 	}
 	return nil
-}
-
-// redact applies a source's content rule to the values of differences. They can come from reads, which no sample has.
-func (w *worker) redact(source string, list []trial.Difference) {
-	for i, d := range list {
-		if d.Before != nil {
-			list[i].Before = w.cfg.Redact(source, d.Field, d.Before)
-		}
-		if d.After != nil {
-			list[i].After = w.cfg.Redact(source, d.Field, d.After)
-		}
-	}
 }
 
 func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) trial.Result {
