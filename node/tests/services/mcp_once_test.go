@@ -59,6 +59,9 @@ func TestMCPRepeatOnARecreatedChannel(t *testing.T) {
 	a.awaitResult("orders_pay", refundOf("1", "a"), first.text)
 	a.fails("orders_pay", refundOf("2", "2"), "tool.outcome_unknown")
 	a.wantCalls("")
+	if got := a.unknownOutcome(); got.Value != "" || got.Withheld == "" {
+		t.Errorf("got %+v; want the arguments from a deleted channel to be withheld", got)
+	}
 }
 
 func TestMCPInvalidResultRepeatsNoEffect(t *testing.T) {

@@ -98,6 +98,8 @@ func (l *Ledger) show(ctx context.Context, o odb.Once, p content.Permission) api
 	case !isWrite(o.Key) && !isMail(o.Key) && !isToolCall(o.Key):
 	case d.Hidden || l.hidesValues(l.channelName(d.Channel)):
 		r.Withheld = outcomeswire.WithheldSettings
+	case isToolCall(o.Key) && l.channelName(d.Channel) == "": // the settings of a deleted channel are unknown
+		r.Withheld = outcomeswire.WithheldSettings
 	case !p.Granted():
 		r.Withheld = outcomeswire.WithheldRole
 	default:

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"signalbox.internal/node/library/ordered"
@@ -57,7 +58,7 @@ func (s *Server) call(ctx context.Context, r *Request, t *Tool, arguments []byte
 		output, err := s.cfg.Invoker.Invoke(ctx, c)
 		return outcomeOf(c, t, output, err)
 	}
-	sorted, err := sortMembers(input)
+	sorted, fingerprint, err := sortMembers(input)
 	if err != nil {
 		return rejection(http.StatusBadRequest, service.CodeInvalid, "the arguments are not valid JSON")
 	}
@@ -66,7 +67,7 @@ func (s *Server) call(ctx context.Context, r *Request, t *Tool, arguments []byte
 	}
 	c.Identity.ID, c.Identity.Channel, c.Identity.Repeatable = digest(caller, t.Service, requestID), identityScope, true
 	c.Exchange.Track(trace.Key{Name: requestIDName, Value: requestID})
-	return s.cfg.callOnce(ctx, c, t, digest(string(sorted)))
+	return s.cfg.callOnce(ctx, c, t, fingerprint)
 }
 
 // split separates the service's input from the request ID. The input's values retain their text.
@@ -102,10 +103,34 @@ func (t *Tool) split(arguments []byte) (input []byte, requestID string, err erro
 }
 
 // sortMembers returns the same text for values that differ only in spacing, escapes and the order of members.
-func sortMembers(value []byte) ([]byte, error) {
+// Values that also differ in the trailing zeros of fractions, such as 10.0 and 10, have the same fingerprint.
+func sortMembers(value []byte) (sorted []byte, fingerprint string, err error) {
 	tree, err := ordered.DecodeMaps(value)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	return json.Marshal(tree)
+	if sorted, err = json.Marshal(tree); err != nil {
+		return nil, "", err
+	}
+	trimmed, err := json.Marshal(trimZeros(tree))
+	return sorted, digest(string(trimmed)), err
+}
+
+// trimZeros removes the trailing zeros of the fractions in a decoded value, in place.
+func trimZeros(value any) any {
+	switch v := value.(type) {
+	case json.Number:
+		if text := string(v); strings.Contains(text, ".") && !strings.ContainsAny(text, "eE") {
+			return json.Number(strings.TrimSuffix(strings.TrimRight(text, "0"), "."))
+		}
+	case []any:
+		for i := range v {
+			v[i] = trimZeros(v[i])
+		}
+	case map[string]any:
+		for name := range v {
+			v[name] = trimZeros(v[name])
+		}
+	}
+	return value
 }

@@ -66,6 +66,20 @@ func TestResultMatchesItsSchema(t *testing.T) {
 	}
 }
 
+func TestFingerprintIgnoresNotation(t *testing.T) {
+	t.Parallel()
+	_, want, _ := sortMembers([]byte(`{"a":[10,2.5],"b":"1.0"}`))
+	for arguments, same := range map[string]bool{
+		`{"b": "1.0", "a": [10.0, 2.50]}`: true,
+		`{"a":[1,2.5],"b":"1.0"}`:         false,
+		`{"a":[10,2.5],"b":"1"}`:          false,
+	} {
+		if _, got, err := sortMembers([]byte(arguments)); err != nil || (got == want) != same {
+			t.Errorf("%s: got %s and %v; want same=%t", arguments, got, err, same)
+		}
+	}
+}
+
 func TestOnlyRejectionsAreExplained(t *testing.T) {
 	t.Parallel()
 	const secret = "db7.internal"
