@@ -57,7 +57,9 @@ func (m *Manager) releaseLease(ctx context.Context) {
 	if err == nil && l.Left > 0 && m.owns(l) {
 		err = m.cfg.ODB.ReleaseLease(ctx, l)
 	}
-	if m.released = err == nil; !m.released {
+	if err != nil {
 		m.log.DebugContext(ctx, "cannot release the alert lease; retrying", "error", err)
+		return
 	}
+	m.released = m.now().Sub(m.renewed).Abs() >= leaseTTL // until then, the last request may still be granted
 }

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
 )
 
 // passWithElections lets a replicated ODB change its leader every five seconds, which restarts an
@@ -45,6 +46,25 @@ func TestAbandonedLeaseDoesNotBlockTheRecovery(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The ODB grants a request that has timed out only after its node has found the lease free.
+func TestLateLeaseDoesNotBlockTheRecovery(t *testing.T) {
+	simulate(t, "a b", func(w *world) {
+		w.stop("a")
+		w.find(api.Finding{Rule: "node-down", Condition: api.ConditionNodeDown, Severity: api.HealthCritical, Kind: "node", Name: "a"})
+		w.pass(10 * second)
+		w.expect("hook firing node/a")
+		var late odb.Lease
+		w.set(func() { late = w.lease })
+		w.start("a")
+		w.pass(5 * second)
+		w.set(func() { w.lease = odb.Lease{Holder: late.Holder, Term: w.lease.Term + 1, Expires: time.Now().Add(leaseTTL)} })
+		w.passWithElections(10 * second)
+		w.find()
+		w.passWithElections(20 * second)
+		w.expect("hook resolved node/a")
+	})
 }
 
 // Two nodes return after an outage while requests are slow or time out, and the ODB flaps. Each
