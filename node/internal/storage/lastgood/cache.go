@@ -162,6 +162,9 @@ func (c *Cache) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), accessTimeout)
 			defer cancel()
+			if c.Access() == nil { // the stop has canceled the first read
+				c.ReadAccess(last)
+			}
 			c.keep(last)
 			return nil
 		case <-c.wake:
