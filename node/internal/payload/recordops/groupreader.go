@@ -29,8 +29,9 @@ const (
 // groupReader returns the stored members by group. It reads the next batch while the script processes the previous one.
 type groupReader struct {
 	content *io.SectionReader
-	members []member
-	groups  []group // those with unread members; first is the next of them
+	members pagedList[member]
+	groups  pagedList[group]
+	current int32 // the first group with unread members; its field first is the next of them
 	sum     uint64  // of the digests of the IDs that were read of the current group
 	scratch []byte
 
@@ -73,7 +74,7 @@ func (s *session) collected(context.Context, struct{}) (any, error) {
 	}
 	result := <-r.ahead
 	r.ahead = nil
-	if result.err == nil && len(r.groups) > 0 {
+	if result.err == nil && r.hasUnread() {
 		r.readAhead()
 	}
 	return result.text, result.err
@@ -94,6 +95,8 @@ func (s *session) startGroupReader() error {
 	return nil
 }
 
+func (r *groupReader) hasUnread() bool { return r.current < r.groups.length }
+
 // readAhead starts to read one batch. If the call ends first, the result is dropped.
 func (r *groupReader) readAhead() {
 	ahead := make(chan groupResult, 1)
@@ -106,9 +109,9 @@ func (r *groupReader) readAhead() {
 
 func (r *groupReader) read() (json.RawMessage, error) {
 	b := groupBatch{parts: []groupPart{}}
-	for size := 0; len(r.groups) > 0 && b.count < batchRecords && size < batchBytes; {
-		g := &r.groups[0]
-		m := r.members[g.first]
+	for size := 0; r.hasUnread() && b.count < batchRecords && size < batchBytes; {
+		g := r.groups.at(r.current)
+		m := *r.members.at(g.first)
 		fields, err := r.fieldsOf(m)
 		if err != nil {
 			return nil, err
@@ -124,7 +127,7 @@ func (r *groupReader) read() (json.RawMessage, error) {
 			continue
 		}
 		part.ID = base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint64(nil, r.sum))
-		r.groups, r.sum = r.groups[1:], 0
+		r.current, r.sum = r.current+1, 0
 	}
 	return b.encode()
 }

@@ -25,8 +25,8 @@ type groups struct {
 	written int64
 
 	numbers *groupNumbers
-	list    []group // by number
-	members []member
+	list    pagedList[group] // by number
+	members pagedList[member]
 }
 
 // groupNumbers finds a group by 96 bits of two seeded digests of its key.
@@ -94,28 +94,28 @@ func (s *session) collect(args gjson.Result) (_ any, err error) {
 		}
 		text = append(text, entry.Raw...)
 	}
-	if len(g.members) > maxGrouped || len(g.list) > maxGroups {
+	if g.members.length > maxGrouped || g.list.length > maxGroups {
 		return nil, invalid("a run can combine at most 5,000,000 records into 1,000,000 groups; split the input")
 	}
 	_, err = g.writer.Write(text)
-	return len(g.list), err
+	return g.list.length, err
 }
 
 // add appends a member to the group with a key, and returns that group.
 //
 //nolint:gosec // the limits of groups and of an operation's arguments fit into 31 bits
 func (g *groups) add(key []byte, length int) group {
-	index := int32(len(g.members))
-	g.members = append(g.members, member{offset: g.written, size: int32(length)})
+	index := g.members.length
+	g.members.add(member{offset: g.written, size: int32(length)})
 	g.written += int64(length)
 
-	number := g.numbers.numberOf(key, int32(len(g.list)))
-	if int(number) < len(g.list) {
-		g.members[g.list[number].last].next = index
+	number := g.numbers.numberOf(key, g.list.length)
+	if number < g.list.length {
+		g.members.at(g.list.at(number).last).next = index
 	} else {
-		g.list = append(g.list, group{first: index})
+		g.list.add(group{first: index})
 	}
-	joined := &g.list[number]
+	joined := g.list.at(number)
 	joined.last = index
 	joined.records++
 	joined.bytes = min(joined.bytes+int32(length), maxGroupBytes+1)
