@@ -3,12 +3,16 @@ package services_test
 import (
 	"encoding/pem"
 	"fmt"
+	"net/http"
 	"net/http/httptest"
+	"strings"
+	"sync"
 	"testing"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // socketSteps charges with Python's own libraries, in the way that the order's number names.
@@ -39,6 +43,10 @@ def open_clients(ctx, o):
 
 @service("py.post")
 def nested(ctx, o):
+    post(o)
+
+@service("py.late", timeout="3s")
+def late(ctx, o):
     post(o)
 
 async def streams(o):
@@ -125,4 +133,34 @@ export default service({ name: "ts.charge", handle(ctx, o) { ctx.invoke("py.post
 		r.await(c.no, c.want)
 		r.wantCalls(c.calls)
 	}
+}
+
+// A worker with a stuck thread lives until its other calls have ended.
+func TestPythonStepRunsUntilItsCodeEnds(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	log := new(testkit.Buffer)
+	r := newRigWith(t, nodetest.Options{Log: log, Settings: map[string]string{"python": testkit.Python(t)}}, `w.step("charge", o.service, o);`)
+	r.text(r.API.Deploy(t.Context(), api.DeployRequest{Packages: []api.Package{api.NewPackage("py", map[string][]byte{"steps.py": []byte(socketSteps)})}}))
+	partner := httptest.NewServer(r.partner)
+	defer partner.Close()
+	arrived, held := make(chan struct{}, 2), make(chan struct{})
+	release := sync.OnceFunc(func() { close(held) })
+	defer release()
+	hold := func(http.ResponseWriter, *http.Request) {
+		arrived <- struct{}{}
+		<-held
+	}
+	r.on("charge", hold, hold)
+	for _, name := range []string{"py.post", "py.late"} {
+		r.post("/start", fmt.Sprintf(`{"no":%q,"service":%[1]q,"plain":%q}`, name, partner.Listener.Addr()), http.StatusOK)
+		<-arrived
+	}
+	testkit.Eventually(t, "the code has outlasted its timeout", func() bool { return strings.Contains(log.String(), "still running after its deadline") })
+	if run := kittest.Must(r.API.WorkflowRun(t.Context(), "flow", "py.late"))(t); run.State != "running" {
+		t.Errorf("got the state %s; want nothing to repair while the code is running", run.State)
+	}
+	release()
+	r.await("py.late", api.ParkedUnknown)
+	r.wantCalls("charge charge")
 }

@@ -43,8 +43,20 @@ func (w *SocketWatch) NoteAbandoned(ended <-chan struct{}) {
 	w.abandoned = append(w.abandoned, ended)
 }
 
-// Abandoned returns the arguments of [SocketWatch.NoteAbandoned].
-func (w *SocketWatch) Abandoned() []<-chan struct{} {
+// AwaitAbandoned waits until all abandoned code has ended, or ctx ends.
+func (w *SocketWatch) AwaitAbandoned(ctx context.Context) {
+	for _, ended := range w.abandonedCode() {
+		select {
+		case <-ended:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// HasAbandoned reports whether [SocketWatch.NoteAbandoned] was called.
+func (w *SocketWatch) HasAbandoned() bool { return len(w.abandonedCode()) > 0 }
+
+func (w *SocketWatch) abandonedCode() []<-chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return slices.Clone(w.abandoned)

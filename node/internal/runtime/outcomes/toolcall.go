@@ -190,7 +190,7 @@ func (c *ToolClaim) Abandon(ctx context.Context) {
 
 // Lose records that the attempt has failed after a possible effect. The call does not run again unless an operator
 // releases it. It counts as running until its abandoned code has ended; see [SocketWatch.NoteAbandoned].
-func (c *ToolClaim) Lose(ctx context.Context, abandoned []<-chan struct{}) {
+func (c *ToolClaim) Lose(ctx context.Context, sockets *SocketWatch) {
 	call := c.call
 	c.details.Connection, c.details.Keys = call.AffectedConnection(), businessKeysOf(call)
 	c.details.addMessage(messageRef{
@@ -200,15 +200,14 @@ func (c *ToolClaim) Lose(ctx context.Context, abandoned []<-chan struct{}) {
 		Resend:   true,
 		Request:  call.Identity.ID,
 	})
-	if len(abandoned) == 0 {
+	if !sockets.HasAbandoned() {
 		c.end(ctx, odb.OnceLost)
 		return
 	}
 	go func() {
-		for _, ended := range abandoned {
-			<-ended
-		}
-		c.end(context.WithoutCancel(ctx), odb.OnceLost)
+		detached := context.WithoutCancel(ctx)
+		sockets.AwaitAbandoned(detached)
+		c.end(detached, odb.OnceLost)
 	}()
 }
 

@@ -70,5 +70,6 @@ func (m *Runner) call(ctx context.Context, c *service.Call, ticket admission.Tic
 		o = f.outcome()
 	}
 	o.cid, o.keys = c.CID, slices.Clone(c.Keys())
+	sockets.AwaitAbandoned(ctx) // until then, neither an operator nor a retry can know the outcome
 	return o
 }

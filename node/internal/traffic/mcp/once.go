@@ -56,10 +56,10 @@ func (cfg *Config) callOnce(ctx context.Context, t *Tool, call outcomes.ToolCall
 		failure, _ := json.Marshal(storedFailure{o.status(), o.err.Code, o.text}) //nolint:errcheck // plain values
 		claim.Complete(ctx, outcomes.ToolResult{Failure: failure})
 	case t.Workflow:
-		claim.Lose(ctx, sockets.Abandoned())
+		claim.Lose(ctx, sockets)
 		o.text += ". Repeat it with the same request_id."
 	default:
-		claim.Lose(ctx, sockets.Abandoned())
+		claim.Lose(ctx, sockets)
 		o.text += ". " + doNotRepeat
 	}
 	return o
@@ -85,10 +85,22 @@ func (cfg *Config) attempt(request context.Context, c *service.Call, t *Tool, so
 	if o.err == nil || !c.Begun() {
 		return o, c.Begun(), true
 	}
-	// TypeScript reaches other systems only through the node, so an interruption alone is harmless.
-	harmless := info.Engine == "typescript" && (o.err.Code == service.CodeTimeout || o.err.Code == service.CodeCanceled)
-	uncertain := c.HasUnknownEffect() || o.err.Unconfirmed() || service.OutcomeUnknown(o.err) && !harmless || len(sockets.Abandoned()) > 0
-	return o, uncertain || happened() || sockets.Used() || changedState.Load(), !uncertain
+	if c.HasUnknownEffect() || sockets.HasAbandoned() || hidesEffect(o.err, info.Engine) {
+		return o, true, false
+	}
+	return o, happened() || sockets.Used() || changedState.Load(), true
+}
+
+// hidesEffect reports whether an error leaves open what a service has done.
+func hidesEffect(err *service.Error, engine string) bool {
+	if err.Unconfirmed() {
+		return true
+	}
+	interrupted := err.Code == service.CodeTimeout || err.Code == service.CodeCanceled
+	if interrupted && engine == "typescript" { // it reaches other systems only through the node
+		return false
+	}
+	return service.OutcomeUnknown(err)
 }
 
 func notStarted(err error) outcome {

@@ -107,7 +107,7 @@ func wrap(schema object, member string) object {
 		if s["$id"] != nil {
 			return false // its references are relative to itself
 		}
-		if ref, _ := s["$ref"].(string); ref == "#" || strings.HasPrefix(ref, "#/") && !strings.HasPrefix(ref, "#/$defs/") {
+		if ref, _ := s["$ref"].(string); movesWithSchema(ref) {
 			s["$ref"] = "#/properties/" + member + ref[1:]
 		}
 		return true
@@ -121,6 +121,12 @@ func wrap(schema object, member string) object {
 		delete(schema, "$schema")
 	}
 	return outer
+}
+
+// movesWithSchema reports whether a reference points into the part that [wrap] moves: all but the definitions.
+func movesWithSchema(ref string) bool {
+	isLocal := ref == "#" || strings.HasPrefix(ref, "#/")
+	return isLocal && !strings.HasPrefix(ref, "#/$defs/")
 }
 
 func acceptsNull(schema json.RawMessage) bool {
