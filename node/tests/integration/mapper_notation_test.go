@@ -108,6 +108,16 @@ func TestFileInAnotherNotation(t *testing.T) {
 		b.expect(t, m, "no;due;amount\nA;15-03-2027;0.5\nB;03-04-2027;1.5\n", "", "A|2027-03-15|0.500\nB|2027-04-03|1.500")
 	})
 
+	t.Run("parts of a text", func(t *testing.T) {
+		m := b.invoices(t, "pieces")
+		m.Targets[0].Fields[1].Value = &model.Value{Op: "substring", Args: []model.Value{{From: "due"}, {Constant: "-10"}}}
+		m.Targets[0].Fields[2].Value = &model.Value{Op: "split", Args: []model.Value{{From: "amount"}, {Constant: "/"}, {Constant: "2"}}}
+		b.save(t, m, "")
+		b.expect(t, m, "no;due;amount\nA;Sa 03/04/2027;1/1\nB;Mo 03/15/2027;1/2\nC;Tu 03/16/2027;1/3\n", `"due" should have the format`, "")
+		b.expect(t, m, "no;due;amount\nA;15/03/2027;1,5/3.125\nB;15/03/2027;1,5/0.5\nC;15/03/2027;1,5/1.5\n", `"amount" should have a decimal comma`, "")
+		b.expect(t, m, "no;due;amount\nA;Mo 15/03/2027;0.5/1,5\nB;Sa 03/04/2027;1.5/3.125\n", "", "A|2027-03-15|1.500\nB|2027-04-03|3125.000")
+	})
+
 	for format, files := range map[string][2]string{
 		"xml": {
 			`<all><row><no>A</no><amount unit="kg">1,5</amount></row><row><no>B</no><amount unit="kg">2</amount></row></all>`,

@@ -2,6 +2,7 @@ package generate
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
@@ -49,14 +50,37 @@ func afterFunction(fields []fieldText, v model.Value) []fieldText {
 	switch {
 	case among(v.Op, "upper, lower"):
 		return fields
-	case v.Op != "replace" || slices.ContainsFunc(v.Args[1:], varies):
+	case !among(v.Op, "replace, split, substring") || slices.ContainsFunc(v.Args[1:], varies):
 		return nil
+	case v.Op != "replace":
+		return insidePart(fields, v)
 	}
 	edit := filenotation.Edit{Old: v.Args[1].Constant}
 	if len(v.Args) > 2 {
 		edit.New = v.Args[2].Constant
 	}
 	return withEdit(fields, edit)
+}
+
+// insidePart is [afterFunction] for split and substring with constant arguments.
+func insidePart(fields []fieldText, v model.Value) []fieldText {
+	number := func(i int) int {
+		n, _ := strconv.Atoi(v.Args[i].Constant) //nolint:errcheck // 0 is rejected below
+		return n
+	}
+	var part filenotation.Part
+	switch {
+	case v.Op == "split":
+		part = filenotation.Part{Split: true, Separator: v.Args[1].Constant, Position: number(2)}
+	case len(v.Args) == 2:
+		part = filenotation.Part{Position: number(1)}
+	case number(2) > 0:
+		part = filenotation.Part{Position: number(1), Length: number(2)}
+	}
+	if part.Position == 0 {
+		return nil
+	}
+	return withEdit(fields, filenotation.Edit{Part: part})
 }
 
 // insideTemplate returns what a template makes of its only path, or nil if it has several. parts are its matches of
@@ -102,7 +126,7 @@ func (g *generator) noteNotation(fields []fieldText, conversion columns.Conversi
 	}
 }
 
-// checkedColumns omits a field that is read in several notations, because its records then differ on purpose.
+// checkedColumns omits a field or part that is read in several notations, because its records then differ on purpose.
 func (g *generator) checkedColumns() []filenotation.Column {
 	var checked []filenotation.Column
 	if g.m.Source.Format == "hl7" { // the standard fixes its notation
@@ -110,7 +134,7 @@ func (g *generator) checkedColumns() []filenotation.Column {
 	}
 	for _, use := range g.notations {
 		differs := func(other filenotation.Column) bool {
-			return other.Read != use.Read && slices.Equal(other.Path, use.Path)
+			return other.Read != use.Read && slices.Equal(other.Path, use.Path) && slices.Equal(other.Parts(), use.Parts())
 		}
 		if filenotation.ClassifierOf(use.Read) != nil && !slices.ContainsFunc(g.notations, differs) {
 			checked = append(checked, use)
@@ -119,29 +143,54 @@ func (g *generator) checkedColumns() []filenotation.Column {
 	return checked
 }
 
-// notationsCode returns the list of the checked columns, or "" if there are none.
-func (g *generator) notationsCode() string {
-	checked := g.checkedColumns()
-	if len(checked) == 0 {
-		return ""
-	}
-	return array(mapped(checked, func(column filenotation.Column) string {
-		var o object
-		o.set("path", literal(column.Path))
-		o.set("read", quote(column.Read))
-		if len(column.Edits) > 0 {
-			o.set("edits", array(mapped(column.Edits, editCode)))
+// notationsCode returns the arguments that list the checked columns, if there are any. Those with parts have an
+// argument of their own, which nodes of earlier releases ignore; they would reject such an edit.
+func (g *generator) notationsCode() []string {
+	var whole, parts []string
+	for _, column := range g.checkedColumns() {
+		if column.Parts() == nil {
+			whole = append(whole, columnCode(column))
+		} else {
+			parts = append(parts, columnCode(column))
 		}
-		return o.String()
-	}))
+	}
+	switch {
+	case parts != nil:
+		return []string{array(whole), array(parts)}
+	case whole != nil:
+		return []string{array(whole)}
+	}
+	return nil
+}
+
+func columnCode(column filenotation.Column) string {
+	var o object
+	o.set("path", literal(column.Path))
+	o.set("read", quote(column.Read))
+	if len(column.Edits) > 0 {
+		o.set("edits", array(mapped(column.Edits, editCode)))
+	}
+	return o.String()
 }
 
 func editCode(edit filenotation.Edit) string {
 	var o object
+	if edit.Part != (filenotation.Part{}) {
+		o.set("part", partCode(edit.Part))
+	}
 	o.option("old", edit.Old)
 	o.option("new", edit.New)
 	o.option("before", edit.Before)
 	o.option("after", edit.After)
+	return o.String()
+}
+
+func partCode(part filenotation.Part) string {
+	var o object
+	o.option("position", part.Position)
+	o.option("split", part.Split)
+	o.option("separator", part.Separator)
+	o.option("length", part.Length)
 	return o.String()
 }
 

@@ -189,10 +189,11 @@ func (g *generator) reading(function string, o object) deferred {
 	return func() string {
 		o.option("expect", g.columns)
 		o = append(o, g.earlyFilters()...)
-		if columns := g.notationsCode(); columns != "" && function != "unpack" {
-			return g.call(function, o.String(), columns)
+		args := []string{o.String()}
+		if function != "unpack" {
+			args = append(args, g.notationsCode()...)
 		}
-		return g.call(function, o.String())
+		return g.call(function, args...)
 	}
 }
 

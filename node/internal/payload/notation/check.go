@@ -14,17 +14,29 @@ type Column struct {
 	Edits []Edit `json:"edits,omitempty"` // applied in turn before a text is read
 }
 
-// Edit replaces each occurrence of Old, unless that is empty, and then adds Before and After.
+// Edit selects Part, replaces each occurrence of Old unless that is empty, and then adds Before and After.
 type Edit struct {
+	Part   Part   `json:"part,omitzero"`
 	Old    string `json:"old,omitempty"`
 	New    string `json:"new,omitempty"`
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 }
 
+// Parts returns the selections among the edits. Without any, the whole field is read.
+func (c Column) Parts() (parts []Part) {
+	for _, edit := range c.Edits {
+		if edit.Part != (Part{}) {
+			parts = append(parts, edit.Part)
+		}
+	}
+	return parts
+}
+
 // edited returns a text as it is read.
 func (c Column) edited(text string) string {
 	for _, edit := range c.Edits {
+		text = edit.Part.of(text)
 		if edit.Old != "" {
 			text = strings.ReplaceAll(text, edit.Old, edit.New)
 		}

@@ -117,6 +117,31 @@ func TestReplacedPlaceholderProvesNothing(t *testing.T) {
 	}
 }
 
+func TestParts(t *testing.T) {
+	t.Parallel()
+	for cell, c := range map[string]struct {
+		part notation.Part
+		read bool // whether the part is 12.50, rather than 1,5 or nothing
+	}{
+		"1,5/12.50":      {notation.Part{Split: true, Separator: "/", Position: 2}, true},
+		"12.50/1,5":      {notation.Part{Split: true, Separator: "/", Position: 2}, false},
+		"1,5 \t 12.50 7": {notation.Part{Split: true, Position: -2}, true},
+		"12.50":          {notation.Part{Split: true, Position: 2}, false},
+		"12.50 x":        {notation.Part{Split: true, Position: -3}, false},
+		"ää12.501,5":     {notation.Part{Position: 3, Length: 5}, true},
+		"1,512.50":       {notation.Part{Position: -5}, true},
+		"x12.50":         {notation.Part{Position: -99, Length: 99}, true},
+		"y12.50":         {notation.Part{Position: 99}, false},
+	} {
+		check := notation.NewCheck([]notation.Column{{Path: []string{"0"}, Read: "comma", Edits: []notation.Edit{{Part: c.part}}}})
+		check.Add(notation.Position{Record: 1}, row{cell})
+		check.Add(notation.Position{Record: 2}, row{cell})
+		if got := check.Conflicts(); (got != nil) != c.read {
+			t.Errorf("%+v of %q: got the conflicts %v", c.part, cell, got)
+		}
+	}
+}
+
 // A file in the configured notation passes with any one typing error. In the other one, it fails once two values show that.
 func TestGeneratedFiles(t *testing.T) {
 	t.Parallel()

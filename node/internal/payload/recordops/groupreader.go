@@ -31,8 +31,8 @@ type groupReader struct {
 	content *io.SectionReader
 	members pagedList[member]
 	groups  pagedList[group]
-	current int32 // the first group with unread members; its field first is the next of them
-	sum     uint64  // of the digests of the IDs that were read of the current group
+	current int32  // the first group with unread members; its field first is the next of them
+	sum     uint64 // of the digests of the IDs that were read of the current group
 	scratch []byte
 
 	ahead chan groupResult // nil after the last batch

@@ -128,7 +128,7 @@ export function selectAttachments(run: RunInfo, mail: Mail, pattern: string): Bl
 }
 
 /** Reads the input: a blob, text, or what the channel has parsed. It fails if the input contradicts `notations`. */
-export function message({ base64 = false, minRecords = 0, only, onlyFiles, ...options }: MessageOptions & Selection = {}, notations?: readonly ColumnNotation[]): Source {
+export function message({ base64 = false, minRecords = 0, only, onlyFiles, ...options }: MessageOptions & Selection = {}, ...notations: (readonly ColumnNotation[])[]): Source {
   const { format = "json", attachments, expect = [] } = options;
   const checkNotation = notationCheck(notations);
   const selection = { only, onlyFiles, format };

@@ -11,7 +11,15 @@ export interface ColumnNotation {
   /** point, comma or a date pattern. */
   read: string;
   /** How its text is changed before it is read. */
-  edits?: readonly { old?: string; new?: string; before?: string; after?: string }[];
+  edits?: readonly { part?: TextPart; old?: string; new?: string; before?: string; after?: string }[];
+}
+
+/** What the function split or substring selects. */
+interface TextPart {
+  position: number;
+  split?: boolean;
+  separator?: string;
+  length?: number;
 }
 
 interface Conflict extends ColumnNotation {
@@ -37,8 +45,8 @@ function describe({ path, read, examples }: Conflict): string {
 }
 
 /** Returns the check of some columns. Code from earlier releases lists none, so the node then derives them. */
-export function notationCheck(listed: readonly ColumnNotation[] | undefined): NotationCheck {
-  let columns = listed;
+export function notationCheck(lists: readonly (readonly ColumnNotation[])[]): NotationCheck {
+  let columns = lists.length === 0 ? undefined : lists.flat();
   return (run, input, name) => {
     columns ??= declaredNotations();
     const mismatch = columns.length === 0 ? null : run.records.checkNotation(input, columns);
