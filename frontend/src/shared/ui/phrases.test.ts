@@ -58,6 +58,14 @@ test.each([
 })
 
 test.each([
+  ['release', 'node %s may still be running this call, and can complete it in the next %s; ', ['n2', '12s'], 'The node n2 may still complete this call. Wait 12s,'],
+  ['settle', "the result violates the service's output type (%v), so the agent could not read it; ", ['/id: is required'], 'output: /id: is required.'],
+])('a rejected %s of a tool call is translated', (action, format, args, shown) => {
+  expect(readFileSync('../node/internal/runtime/outcomes/toolcall.go', 'utf8')).toContain(`"${format}`)
+  expect(phraseText(`${action} a/b: ${args.reduce((text, arg) => text.replace(/%[sv]/, arg), format)}advice`)).toContain(shown)
+})
+
+test.each([
   ['node/internal/platform/binstore/signature.go', 'no signing key is trusted; ', "on this member's host, add the public key to upgrade_keys in node.toml (SIGNALBOX_UPGRADE_KEYS for a witness) and restart it"],
   ['node/internal/platform/binstore/signature.go', 'remote upgrades are disabled (upgrade_keys is none)'],
   ['node/internal/ops/rolling/upgrades.go', 'it has not started yet, or its release has no remote upgrades and must be upgraded on its host'],

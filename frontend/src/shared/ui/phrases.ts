@@ -48,6 +48,8 @@ const phrases: readonly (readonly [RegExp, Key])[] = [
   [/^incorrect code; use the one shown on this node's console\. The code is invalidated after \d+ failed attempts$/, 'phrase.claim.incorrect'],
   [/^the node has no valid claim code: a code expires after 1h0m0s or (?<count>\d+) failed attempts\. To generate a new one, .+$/, 'phrase.claim.expired'],
   [/^this requires the role (?<role>\w+); .+ has the role (?<have>\w+)$/, 'phrase.role'],
+  [/^release .+: node (?<name>.+) may still be running this call, and can complete it in the next (?<wait>\S+); .+$/, 'phrase.tool.running'],
+  [/^settle .+?: the result violates the service's output type \((?<reason>.+)\), so the agent could not read it; .+$/, 'phrase.tool.result'],
   [/^delete .+?: it is used by (?<users>.+)$/, 'phrase.inUse'],
 ]
 

@@ -44,6 +44,8 @@ export const faults = {
   'phrase.inUse': 'Löschen ist nicht möglich. Die Definition wird verwendet von: {users}',
   'phrase.role': 'Dafür ist die Rolle {role} nötig. Sie haben die Rolle {have}.',
   'phrase.signIn': 'Kontoname oder Passwort ist falsch.',
+  'phrase.tool.result': 'Der Agent könnte dieses Ergebnis nicht lesen, weil es nicht zur Ausgabe des Dienstes passt: {reason}. Korrigieren Sie es, oder geben Sie null ein.',
+  'phrase.tool.running': 'Der Knoten {name} kann diesen Aufruf noch abschließen. Warten Sie {wait}, prüfen Sie das Zielsystem erneut und entscheiden Sie dann.',
   'save.blocked': 'Korrigieren Sie zuerst Folgendes und versuchen Sie es dann erneut: {fields}',
   'save.blocked.marked': 'die markierte Eingabe',
 } satisfies Record<keyof typeof en, Text>

@@ -43,6 +43,8 @@ export const faults = {
   'phrase.inUse': 'It cannot be deleted, because it is used by: {users}',
   'phrase.role': 'This requires the role {role}. You have the role {have}.',
   'phrase.signIn': 'The account name or the password is incorrect.',
+  'phrase.tool.result': 'The agent could not read this result, because it does not match the service’s output: {reason}. Correct it, or enter null.',
+  'phrase.tool.running': 'The node {name} may still complete this call. Wait {wait}, check the remote system again, and then decide.',
   'save.blocked': 'Correct this first, then try again: {fields}',
   'save.blocked.marked': 'the marked input',
 } satisfies Record<string, Text>
