@@ -45,7 +45,8 @@ type node struct {
 // faultyODB is a node's connection to the ODB, which tests can cut.
 type faultyODB struct {
 	shared.ODB
-	cut atomic.Bool
+	cut    atomic.Bool
+	oneWay atomic.Bool // while it is cut, records still reach the ODB
 }
 
 var errCut = odb.Errorf(odb.Unavailable, "ask", "", "the cable is cut")
@@ -72,6 +73,9 @@ func (c *faultyODB) ReleaseLease(ctx context.Context, l odb.Lease) error {
 }
 
 func (c *faultyODB) SetMark(ctx context.Context, name, value string) error {
+	if c.cut.Load() && c.oneWay.Load() {
+		return errors.Join(errCut, c.ODB.SetMark(ctx, name, value))
+	}
 	if c.cut.Load() {
 		return errCut
 	}

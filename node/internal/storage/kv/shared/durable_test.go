@@ -99,6 +99,22 @@ func TestIsolatedHolder(t *testing.T) {
 	}
 }
 
+// A holder that receives no packets sees all followers lag. It must not record that, although its requests still arrive.
+func TestHolderThatOnlySends(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	first, others := holder(t, nodes(t, 2*time.Second, "n1", "n2", "n3")...)
+	do(t, first.Shared, "SET", "k", "confirmed")
+	first.odb.oneWay.Store(true)
+	first.odb.cut.Store(true)
+	first.isolated.Store(true)
+	if _, err := first.Do(t.Context(), []string{"SET", "k", "unconfirmed"}); err == nil {
+		t.Fatal("the partitioned holder confirmed a write")
+	}
+	others[0].expect(t, "k", "confirmed")
+}
+
 // The holder continues without a follower that lags, and adds it again when it has caught up.
 func TestLaggingFollower(t *testing.T) {
 	testkit.NoRerun(t)

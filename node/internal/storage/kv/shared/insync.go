@@ -65,7 +65,7 @@ type inSyncSet struct {
 	term      int64
 	active    bool     // the record has members
 	followers []string // the members other than this node, sorted
-	failed    bool     // a write had an unknown outcome
+	failed    bool     // a change has failed, and may still reach the ODB
 }
 
 // startInSyncSet returns the in-sync set for a new lease term. If the previous term's [inSyncRecord] has
@@ -177,11 +177,29 @@ func (set *inSyncSet) adjust(ctx context.Context, candidates []string) error {
 		cancel()
 	}
 	if ctx.Err() == nil && (active != set.active || !slices.Equal(current, set.followers)) {
+		if err := set.checkBeforeRemoval(ctx, current); err != nil {
+			return err
+		}
 		if err := set.write(ctx, active, current); err != nil {
 			return err
 		}
 	}
 	data.SetRequiredNodes(set.followers)
+	return nil
+}
+
+// checkBeforeRemoval fails if a follower is not among remaining, and the ODB does not respond either. This node may
+// then send packets but receive none. Its record would reach the ODB, and prevent the followers from taking over.
+func (set *inSyncSet) checkBeforeRemoval(ctx context.Context, remaining []string) error {
+	if !slices.ContainsFunc(set.followers, func(id string) bool { return !slices.Contains(remaining, id) }) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), odbTimeout)
+	defer cancel()
+	if _, err := record.RedisLease.Read(ctx, set.s.cfg.Leases); err != nil {
+		set.failed = true
+		return fmt.Errorf("reach the ODB before removing a follower: %w", err)
+	}
 	return nil
 }
 
