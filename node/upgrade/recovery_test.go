@@ -63,6 +63,7 @@ func TestUnsupervisedNodeSurvivesBrokenReleases(t *testing.T) {
 	output := make(chan string, 1)
 	go func() { _, text := c.upgrade(release, "--cluster"); output <- text }()
 	testkit.Eventually(t, "the release has taken over", func() bool { return strings.Contains(c.log(), "new binary has taken over") })
+	testkit.Eventually(t, "the release has logged that", func() bool { return strings.Contains(c.log(), "took over from previous binary") })
 	testkit.Succeeds(t, c.look)
 	_ = syscall.Kill(c.PID, syscall.SIGABRT) // the runtime writes a crash report
 	testkit.Eventually(t, "the first process serves again", func() bool { return c.look() == nil && c.PID == first && c.answers() == nil })

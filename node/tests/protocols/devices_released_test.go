@@ -57,7 +57,7 @@ export const relay = service({ name: "relay", handle(ctx, r: any) {
 const pythonServices = `from dataclasses import dataclass
 from typing import Any
 
-from pydantic import BaseModel, ConfigDict
+from pydantic import BaseModel
 from signalbox import Context, service
 
 
@@ -69,8 +69,7 @@ class Reading:
     errors: dict[str, str] | None = None
 
 
-class Model(BaseModel):
-    model_config = ConfigDict(extra="forbid")
+class Model(BaseModel, extra="forbid"):
     time: str
     quality: str
     values: dict[str, Any]
