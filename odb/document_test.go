@@ -150,6 +150,7 @@ func TestParseDocumentsFaults(t *testing.T) {
 		"unknown alias":      {"kind: a\nname: b\nspec:\n  x: *p\n", "line 4"},
 		"alias of another":   {"kind: a\nname: &n b\n---\nkind: a\nname: *n\n", "line 5"},
 		"alias in itself":    {"kind: a\nname: b\nspec:\n  x: &p [*p]\n", `line 4, column 10: alias "p" refers to a value that contains it`},
+		"long list":          {strings.Repeat("- {kind: a, name: b}\n", 3000), "with a line of --- between them"},
 		"not UTF-8":          {"kind: a\nname: \xff\n", "not valid UTF-8"},
 		"JSON, twice":        {"{\"kind\":\"a\",\n\"name\":\"b\",\"name\":\"c\"}", `line 2: duplicate key "name"`},
 		"JSON array of text": {`["hunter2"]`, "got a string"},

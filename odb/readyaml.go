@@ -105,7 +105,7 @@ func (p yamlPart) empty() bool {
 // bounded refuses what would take the parser too long or too deep.
 func (p yamlPart) bounded(tokens token.Tokens) error {
 	if len(tokens) > maxTokens {
-		return fmt.Errorf("the document at line %d has more than %d tokens", p.line+1, maxTokens)
+		return fmt.Errorf("the document at line %d has more than %d tokens; split a long list of definitions into documents, with a line of --- between them", p.line+1, maxTokens)
 	}
 	depth, line, nested := 0, 0, 0 // nested counts what opens a level on one line
 	for _, t := range tokens {
