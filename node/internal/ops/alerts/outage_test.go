@@ -59,7 +59,9 @@ func TestLateLeaseDoesNotBlockTheRecovery(t *testing.T) {
 		w.set(func() { late = w.lease })
 		w.start("a")
 		w.pass(5 * second)
-		w.set(func() { w.lease = odb.Lease{Holder: late.Holder, Term: w.lease.Term + 1, Expires: time.Now().Add(leaseTTL)} })
+		w.set(func() {
+			w.lease = odb.Lease{Holder: late.Holder, Term: w.lease.Term + 1, Expires: time.Now().Add(leaseTTL)}
+		})
 		w.passWithElections(10 * second)
 		w.find()
 		w.passWithElections(20 * second)
