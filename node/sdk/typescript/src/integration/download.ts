@@ -96,9 +96,9 @@ function fetchFile(run: RunInfo, options: DownloadOptions): { file: Blob; respon
 }
 
 /** Reads the response to a GET request. */
-export function download(options: DownloadOptions, ...notations: (readonly ColumnNotation[])[]): Source {
+export function download(options: DownloadOptions, notations?: readonly ColumnNotation[], parts?: readonly ColumnNotation[]): Source {
   const { connection: _, path: __, params: ___, allowPartial: ____, probe, ...reading } = options;
-  const read = reading.format === "bytes" && reading.entries !== undefined ? unpack(reading) : message(reading, ...notations);
+  const read = reading.format === "bytes" && reading.entries !== undefined ? unpack(reading) : message(reading, notations, parts);
   function source(run: RunInfo): Iterable<Batch> {
     const { file, response } = fetchFile(run, options);
     if (!probe) return response.status === 204 ? [] : read(run, file);

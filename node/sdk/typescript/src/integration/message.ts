@@ -127,10 +127,14 @@ export function selectAttachments(run: RunInfo, mail: Mail, pattern: string): Bl
   return selected.map(({ blob, name }) => ({ ...blob, name }));
 }
 
-/** Reads the input: a blob, text, or what the channel has parsed. It fails if the input contradicts `notations`. */
-export function message({ base64 = false, minRecords = 0, only, onlyFiles, ...options }: MessageOptions & Selection = {}, ...notations: (readonly ColumnNotation[])[]): Source {
+/** Reads the input: a blob, text, or what the channel has parsed. It fails if the input contradicts `notations` or `parts`. */
+export function message(
+  { base64 = false, minRecords = 0, only, onlyFiles, ...options }: MessageOptions & Selection = {},
+  notations?: readonly ColumnNotation[],
+  parts: readonly ColumnNotation[] = [],
+): Source {
   const { format = "json", attachments, expect = [] } = options;
-  const checkNotation = notationCheck(notations);
+  const checkNotation = notationCheck(notations?.concat(parts));
   const selection = { only, onlyFiles, format };
   const check = (records: Data[]): ShapeChanged | undefined =>
     expect.length === 0 ? undefined : records.map((record) => checkColumns(Object.keys(record ?? {}), expect)).find(Boolean);

@@ -45,8 +45,8 @@ function describe({ path, read, examples }: Conflict): string {
 }
 
 /** Returns the check of some columns. Code from earlier releases lists none, so the node then derives them. */
-export function notationCheck(lists: readonly (readonly ColumnNotation[])[]): NotationCheck {
-  let columns = lists.length === 0 ? undefined : lists.flat();
+export function notationCheck(listed: readonly ColumnNotation[] | undefined): NotationCheck {
+  let columns = listed;
   return (run, input, name) => {
     columns ??= declaredNotations();
     const mismatch = columns.length === 0 ? null : run.records.checkNotation(input, columns);
