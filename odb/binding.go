@@ -102,6 +102,7 @@ func PlainSpec(kind string, stored json.RawMessage) json.RawMessage {
 
 // Public returns a stored definition as the admin API does: see [Definition.Resolved].
 func (d Definition) Public() Definition {
+	d.Spec = withoutRetired(d.Kind, d.Spec)
 	if bytes.HasPrefix(d.Spec, []byte(valuesPrefix)) {
 		d.Spec, d.Resolved = BoundSpec(d.Spec), PlainSpec(d.Kind, d.Spec)
 	}

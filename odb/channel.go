@@ -51,7 +51,7 @@ type ChannelSpec struct {
 	Body        string            `json:"body" title:"Body" help:"Accepted body format. auto: chosen by Content-Type (JSON, XML, form or CSV; other types receive 415), or by extension for files; text, binary: passed to the service as a string or as base64; blob: any content, passed as a handle to bytes that stay outside the service's memory; xlsx, jsonl, lines, fixed: an array of the rows, JSON values, lines or fixed-width records; soap: a SOAP 1.1 or 1.2 envelope (HTTP only); hl7: one HL7 v2 message; mcp: tool calls of AI agents through the Model Context Protocol (HTTP only); none: no body is accepted, and the service reads a file itself." enum:"auto,json,xml,form,csv,text,binary,none,xlsx,jsonl,lines,fixed,blob,soap,hl7,mcp" default:"auto" class:"portable"`
 	MaxBody     Size              `json:"max_body" title:"Max body size" help:"A larger body is rejected with 413; a gzip body is also measured after decompression. With file.batch, this limits one batch. Blobs and uploaded files use disk space (spool_size in node.toml) instead of memory. For other bodies, regardless of this setting, 413 is also returned for a body that the node has no memory for and, for a TypeScript service, JSON or text larger than half of service_memory (32MiB unless changed in node.toml); an array of small objects needs eight times its size in service memory. XML is limited to 500,000 elements, attributes and text nodes, and CSV to 1,000,000 fields." default:"1MiB" advanced:"true" class:"portable"`
 	Multipart   bool              `json:"multipart" title:"Multipart" help:"Also accept multipart/form-data, if body is auto or form. Text fields are read as in a form, and files become blobs. A body can have 1,000 parts and 1MiB of text fields." when:"transport=http" advanced:"true" show:"body=auto,form" class:"portable"`
-	Params      string            `json:"params" title:"Parameters" help:"merge: path and query parameters become fields of the input object (path overrides body, and body overrides query); separate: they are available only in ctx.http." enum:"merge,separate" default:"merge" when:"transport=http" advanced:"true" class:"portable"`
+	Params      string            `json:"params" title:"Parameters" help:"auto: separate if the channel accepts a webhook signature, which does not cover the URL, and otherwise merge; merge: path and query parameters become fields of the input object (path overrides body, and body overrides query); separate: they are available only in ctx.http." enum:"auto,merge,separate" default:"auto" was:"merge" when:"transport=http" advanced:"true" class:"portable"`
 	Answer      string            `json:"answer" title:"Response format" help:"auto: chosen by the Accept header, preferring JSON; json, xml: always that format. If the client does not accept the format, it receives 406." enum:"auto,json,xml" default:"auto" when:"transport=http" advanced:"true" class:"portable"`
 	Compress    bool              `json:"compress" title:"Compress responses" help:"Compress text, JSON and XML responses of 1KiB or more with gzip, if the client accepts it." when:"transport=http" advanced:"true" class:"portable"`
 	Status      int               `json:"status" title:"Status" help:"Status code of a successful response, unless the service sets one." default:"200" min:"200" max:"299" when:"transport=http" advanced:"true" class:"portable"`
@@ -68,8 +68,6 @@ type ChannelSpec struct {
 
 	Upgrade string      `json:"upgrade" title:"Upgrade" help:"websocket: accept WebSocket connections instead of requests. Each message calls the service, and its result is sent back." enum:"none,websocket" default:"none" when:"transport=http" advanced:"true" class:"portable"`
 	Socket  SocketRules `json:"socket" title:"WebSocket server" help:"Settings of a channel with upgrade=websocket." when:"upgrade=websocket"`
-
-	HL7Exact bool `json:"hl7_exact,omitempty" title:"Exact HL7 forwarding" help:"Add the member layout to each parsed HL7 message, so that it can be forwarded byte for byte. Input schemas must allow that member. Otherwise, a message is forwarded in the standard form." show:"body=hl7" class:"portable"`
 
 	SOAP SOAPServer `json:"soap" title:"SOAP" help:"Settings of a channel with body=soap." when:"transport=http" show:"body=soap"`
 
@@ -139,9 +137,6 @@ func (s *ChannelSpec) Validate() Faults {
 	s.validateMCP(&f)
 	s.validateTrack(&f)
 	s.validateZato(&f)
-	if s.HL7Exact && s.Body != "hl7" {
-		f.Add("/hl7_exact", "requires body=hl7")
-	}
 	if s.RateLimit.Requests > 0 && s.RateLimit.Per == 0 {
 		f.Add("/rate_limit/per", "must be greater than 0")
 	}

@@ -6,13 +6,16 @@ import (
 	"unicode"
 )
 
+// DefaultIMAPFlag is the default of [IMAPSource.Flag].
+const DefaultIMAPFlag = "SignalboxDone"
+
 // IMAPSource holds the settings of a channel with the transport imap.
 type IMAPSource struct {
 	Folder  string   `json:"folder" title:"Folder" help:"The mailbox folder that is read. Separate nested names as the server does, usually with / or a dot." default:"INBOX" class:"portable"`
 	After   string   `json:"after" title:"After processing" help:"move: move the mail to the done folder; flag: set the flag, and skip mail that has it; delete: delete the mail; keep: leave the mailbox unchanged and store the position in the ODB." enum:"move,flag,delete,keep" default:"move" class:"portable"`
 	Done    string   `json:"done" title:"Done folder" help:"Folder for processed mail. It is created if missing." default:"Done" when:"after=move" class:"portable"`
 	Failed  string   `json:"failed" title:"Failed folder" help:"Folder for mail that could not be processed. It is created if missing." default:"Failed" when:"after=move,delete" class:"portable"`
-	Flag    string   `json:"flag" title:"Flag" help:"Marks processed mail: a system flag, or a keyword such as Processed if the server supports keywords. Mail programs also set the default flag when a person reads the mail." default:"\\Seen" when:"after=flag" class:"portable"`
+	Flag    string   `json:"flag" title:"Flag" help:"Marks processed mail. The default is a keyword, which mail programs do not set. If the server has no keywords, choose \\Flagged, \\Answered or \\Seen; mail that a person marks that way is then skipped." default:"SignalboxDone" was:"\\Seen" when:"after=flag" class:"portable"`
 	Start   string   `json:"start" title:"Start with" help:"all: also process the mail that is in the folder when the channel first starts; new: only mail that arrives later." enum:"all,new" default:"all" when:"after=keep" class:"portable"`
 	Every   Duration `json:"every" title:"Poll interval" help:"How often the folder is searched. Servers that support IDLE also announce new mail immediately." default:"1m" advanced:"true" class:"portable"`
 	MaxSize Size     `json:"max_size" title:"Max mail size" help:"Largest mail that is processed, including its encoded attachments. max_body limits only its text, HTML and headers." default:"25MiB" advanced:"true" class:"portable"`

@@ -58,7 +58,7 @@ func (s *ChannelSpec) validateMQTTReadings(f *Faults) {
 	if s.Readings.Batch == 0 {
 		return
 	}
-	if s.Readings.Buffer != "disk" {
+	if !s.Readings.OnDisk() {
 		f.Add("/readings/batch", "requires readings.buffer=disk on an MQTT channel")
 	}
 	if s.Body != "auto" && s.Body != "json" {

@@ -42,7 +42,7 @@ func TestMQTTSettings(t *testing.T) {
 	settingsCases{
 		`"readings":{"buffer":"disk"},"body":"binary"`:             "",
 		`"readings":{"buffer":"disk","batch":"10s"}`:               "",
-		`"readings":{"batch":"10s"}`:                               "requires readings.buffer=disk",
+		`"readings":{"buffer":"memory","batch":"10s"}`:             "requires readings.buffer=disk",
 		`"readings":{"buffer":"disk","batch":"10s"},"body":"text"`: "must be auto or json",
 		`"readings":{"values":{"t":{"scale":2}}}`:                  "does not apply to MQTT",
 	}.check(t, "channel", `"transport":"mqtt","connection":"c","service":"s","mqtt":{"topics":["a"]}`)

@@ -130,6 +130,9 @@ func openCredentials(at string, values map[string]string, open func(pointer stri
 // moves credentials from the URL's own query into Query: there they are sealed.
 func (s *OutgoingSpec) tidy() {
 	s.TLS.tidy()
+	if s.Type == "smtp" && s.SMTP.ConfirmTimeout == 0 {
+		s.SMTP.ConfirmTimeout = defaultConfirmTimeout
+	}
 	base, query, ok := strings.Cut(s.URL, "?")
 	if !ok || strings.Contains(query, "#") {
 		return

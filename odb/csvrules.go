@@ -20,7 +20,7 @@ type CSVRules struct {
 	DateFormat string `json:"date_format,omitempty" title:"Date format" help:"Format of dates in text, using dd, MM, MMM, yy and yyyy. Dates such as 2026-11-23 are always accepted. Applies to all text that is converted by the service's schema." example:"dd.MM.yyyy" class:"portable"`
 	Zone       string `json:"zone,omitempty" title:"Time zone" help:"IANA time zone of dates and times without a UTC offset, such as the date cells of a workbook. If unset, a date and time must have an offset. Applies to all text that is converted by the service's schema." example:"Europe/Berlin" class:"portable"`
 
-	RejectErrorCells bool `json:"reject_error_cells,omitempty" title:"Reject error cells" help:"A row of a workbook is invalid if one of its cells has an error such as #N/A or #REF!. By default, the error is passed as text." class:"portable"`
+	RejectErrorCells bool `json:"reject_error_cells" title:"Reject error cells" help:"A row of a workbook is invalid if one of its cells has an error such as #N/A or #REF!. Otherwise, the error is passed as text." default:"true" was:"false" class:"portable"`
 }
 
 // Separator is the character that Delimiter means; zero for auto.

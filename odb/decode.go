@@ -120,7 +120,7 @@ func within(p, q string) bool { return p == q || strings.HasPrefix(p, q+"/") }
 func (d *decoder) object(obj map[string]any, fields []Field, v reflect.Value, at string) {
 	known := 0
 	for i := range fields {
-		f := &fields[i]
+		f := fields[i].in(v)
 		value, given := obj[f.Name]
 		if given {
 			known++

@@ -133,9 +133,9 @@ func TestDecodeDefaults(t *testing.T) {
 	want := &odb.ChannelSpec{
 		Transport: "http", Enabled: true, Method: "GET", Path: "/a", Service: "s", Security: []string{"one"}, Body: "auto", Upgrade: "none",
 		SOAP:    odb.SOAPServer{UsernameToken: "none", Publish: "public"},
-		MaxBody: 1 << 20, Params: "merge", Answer: "auto", Status: 200, Headers: map[string]string{"A": "1.50", "B": "true"},
+		MaxBody: 1 << 20, Params: "auto", Answer: "auto", Status: 200, Headers: map[string]string{"A": "1.50", "B": "true"},
 		Timeout: odb.Duration(time.Minute), XML: odb.XMLRules{Root: "response"},
-		CSV:  odb.CSVRules{Delimiter: "auto", Quote: "auto", Header: "auto", Charset: "auto"},
+		CSV:  odb.CSVRules{Delimiter: "auto", Quote: "auto", Header: "auto", Charset: "auto", RejectErrorCells: true},
 		CORS: odb.CORSRules{Origins: []string{"*"}, MaxAge: odb.Duration(10 * time.Minute)}, RateLimit: odb.RateLimit{Per: odb.Duration(time.Second), By: "channel"},
 		Balancing: odb.BalancingRules{Policy: "balancer", Priority: "normal"}, Messages: odb.ChannelMessages{Keep: "monitoring", Content: "monitoring"},
 	}

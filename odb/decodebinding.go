@@ -127,6 +127,9 @@ func (d *decoder) spec(tree map[string]any, spec Spec) {
 		d.stored, _ = tree[valuesMember].(map[string]any)
 		delete(tree, valuesMember)
 	}
+	for _, r := range retiredFrom(spec) {
+		delete(tree, r.Name)
+	}
 	d.object(tree, Fields(spec), reflect.ValueOf(spec).Elem(), "")
 	setBindings(spec, d.bound)
 }

@@ -13,9 +13,12 @@ import (
 // at their default and those that do not apply left out, map keys sorted. Equal
 // specs give equal bytes, and [Decode] reads back what was written. A secret in
 // clear is an error. A field that was decoded from a binding is written as that binding.
-func Encode(spec Spec) (json.RawMessage, error) {
+func Encode(spec Spec) (json.RawMessage, error) { return encode(spec, nil) }
+
+// encode also writes what [EncodeLike] retains of the parsed spec like, which may be nil.
+func encode(spec Spec, like map[string]any) (json.RawMessage, error) {
 	e := encoder(bindingsOf(spec))
-	out, _, err := e.object(reflect.ValueOf(spec).Elem(), Fields(spec), "")
+	out, _, err := e.object(reflect.ValueOf(spec).Elem(), Fields(spec), "", precedent{like, retiredFrom(spec)})
 	if err != nil {
 		return nil, fmt.Errorf("encode spec: %w", err)
 	}
@@ -61,18 +64,24 @@ func (e encoder) bound(v reflect.Value, f *Field, at string) any {
 	return e.or(at, items)
 }
 
-func (e encoder) object(v reflect.Value, fields []Field, at string) (out []byte, empty bool, err error) {
+func (e encoder) object(v reflect.Value, fields []Field, at string, p precedent) (out []byte, empty bool, err error) {
 	out, empty = []byte{'{'}, true
 	for i := range fields {
-		f := &fields[i]
+		f := fields[i].in(v)
+		if member := p.retiredBefore(f, v); member != nil {
+			if !empty {
+				out = append(out, ',')
+			}
+			out, empty = append(out, member...), false
+		}
 		var here string
 		if len(e) > 0 { // most specs have no bindings and need no pointers
 			here = at + "/" + f.Name
 		}
-		if _, ok := f.choice(v); !ok || f.isStandard(f.valueIn(v)) && !e.binds(here) {
+		if _, ok := f.choice(v); !ok || f.isStandard(f.valueIn(v)) && !e.binds(here) && !p.retains(f) {
 			continue
 		}
-		b, skip, err := e.field(f.valueIn(v), f, here)
+		b, skip, err := e.field(f.valueIn(v), f, here, p.inside(f))
 		if err != nil {
 			return nil, false, fmt.Errorf("field %s: %w", f.Name, err)
 		}
@@ -107,14 +116,14 @@ func (f *Field) isStandard(v reflect.Value) bool {
 }
 
 // field writes one value; skip is set for an object without anything in it.
-func (e encoder) field(v reflect.Value, f *Field, at string) (out []byte, skip bool, err error) {
+func (e encoder) field(v reflect.Value, f *Field, at string, p precedent) (out []byte, skip bool, err error) {
 	switch {
 	case f.Type == TypeObject:
-		return e.object(v, f.Fields, at)
+		return e.object(v, f.Fields, at, p)
 	case f.Type == TypeList && f.Item.Type == TypeObject:
 		out = []byte{'['}
 		for i := range v.Len() {
-			b, _, err := e.object(v.Index(i), f.Item.Fields, at+"/"+strconv.Itoa(i))
+			b, _, err := e.object(v.Index(i), f.Item.Fields, at+"/"+strconv.Itoa(i), precedent{})
 			if err != nil {
 				return nil, false, err
 			}

@@ -38,6 +38,9 @@ const (
 // `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which
 // credentials are kept like secrets), `literal` (cannot be bound to a variable).
 //
+// `default_if` ("type=imap:5m") is another default for one value of an earlier field. `was` is the
+// default of the previous release, if it differed; see [EncodeLike].
+//
 // Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same
 // object with which a merge treats it as one value.
 //
@@ -70,6 +73,7 @@ type Field struct {
 
 	Class FieldClass `json:"-"`
 	With  string     `json:"-"`
+	Was   string     `json:"-"`
 
 	index    int           // in the struct
 	chooser  int           // index of WhenField in the struct; -1 when the field always applies
@@ -77,6 +81,8 @@ type Field struct {
 	standard reflect.Value // Default in the field's own type
 	declared reflect.Type  // of a declared protocol's settings, to which the struct's field points
 	optional bool          // the struct's field is a pointer to the object
+
+	defaultIf *conditionalDefault
 
 	unless      string
 	literal     bool
@@ -144,6 +150,7 @@ func structFields(t reflect.Type) []Field {
 			f.enabler = fields[j].index
 		}
 		f.standard = f.defaultIn(sf.Type)
+		f.defaultIf = f.readDefaultIf(sf, fields)
 		fields = append(fields, f)
 	}
 	return fields
@@ -173,7 +180,7 @@ func (f *Field) readTags(tag reflect.StructTag) {
 	f.Ref, f.WhenOr = tag.Get("ref"), tag.Get("or")
 	f.Class, f.With = FieldClass(tag.Get("class")), tag.Get("with")
 	f.Required = tag.Get("required") == "true"
-	f.unless = tag.Get("unless")
+	f.unless, f.Was = tag.Get("unless"), tag.Get("was")
 	f.Multiline = tag.Get("multiline") == "true"
 	f.literal = tag.Get("literal") == "true"
 	f.Credentials = tag.Get("credentials") == "true"

@@ -48,6 +48,8 @@ type IdentitySpec struct {
 	RequiredClaims map[string]string `json:"required_claims" title:"Required claims" help:"Values that claims of the ID token must have at sign-in, such as mfa for acr. Separate alternatives with spaces. After a change, desktop apps must sign in again." when:"type=oidc" advanced:"true" class:"site"`
 	MaxAge         Duration          `json:"max_age" title:"Maximum authentication age" help:"Reject a sign-in if the user last authenticated at the provider longer ago than this. By default, there is no limit." when:"type=oidc" advanced:"true" class:"site"`
 
+	AllowUnverifiedEmail bool `json:"allow_unverified_email" title:"Accept addresses without verification" help:"With groups_claim=email, also accept an address for which the provider sends no email_verified claim. Use it only if users cannot choose their address." when:"type=oidc" advanced:"true" class:"site"`
+
 	UserFilter  string `json:"user_filter" title:"User filter" help:"Finds the user. :username stands for the name that was entered." when:"type=ldap" default:"(|(uid=:username)(sAMAccountName=:username)(userPrincipalName=:username))" advanced:"true" class:"site"`
 	GroupFilter string `json:"group_filter" title:"Group filter" help:"Finds the user's groups. :dn stands for the user's DN, and :uid for the user's uid or sAMAccountName." when:"type=ldap" default:"(|(member=:dn)(uniqueMember=:dn)(memberUid=:uid))" advanced:"true" class:"site"`
 

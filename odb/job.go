@@ -42,7 +42,7 @@ type JobSpec struct {
 	Timeout    Duration `json:"timeout" title:"Timeout" help:"A run that takes longer is canceled." default:"1h" class:"portable"`
 	Retries    int      `json:"retries" title:"Retries" help:"How many times a failed run is retried." min:"0" max:"1000" class:"portable"`
 	Backoff    Duration `json:"backoff" title:"Initial backoff" help:"Delay before the first retry. It doubles with each further retry, up to 1h." default:"10s" advanced:"true" class:"portable"`
-	Lost       string   `json:"lost" title:"On node failure" help:"What happens when a node fails during a run, leaving the outcome unknown. again: retry with the same idempotency key; leave: keep the run in the unknown state." enum:"again,leave" default:"again" advanced:"true" class:"portable"`
+	Lost       string   `json:"lost" title:"On node failure" help:"What happens when a node fails during a run, leaving the outcome unknown. auto: again for an integration, which continues where it stopped, and otherwise leave; again: retry with the same idempotency key; leave: list the run in To do." enum:"auto,again,leave" default:"auto" was:"again" advanced:"true" class:"portable"`
 	PauseAfter int      `json:"pause_after" title:"Pause after" help:"Pause the job automatically after this many consecutive failed runs; 0 means never." min:"0" max:"1000000" advanced:"true" class:"portable"`
 
 	OnSuccess string `json:"on_success" title:"Next on success" help:"The job to run after this one succeeds." ref:"job" advanced:"true" class:"portable"`

@@ -24,7 +24,7 @@ func (d *decoder) objectMap(value any, f *Field, to reflect.Value, at string) {
 func encodeEntries(v reflect.Value, f *Field) map[string]json.RawMessage {
 	entries := map[string]json.RawMessage{}
 	for key, entry := range v.Seq2() {
-		entries[key.String()], _, _ = encoder(nil).object(entry, f.Item.Fields, "") //nolint:errcheck // only secrets can fail
+		entries[key.String()], _, _ = encoder(nil).object(entry, f.Item.Fields, "", precedent{}) //nolint:errcheck // only secrets can fail
 	}
 	return entries
 }

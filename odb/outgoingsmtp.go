@@ -3,6 +3,7 @@ package odb
 import (
 	"net/mail"
 	"strings"
+	"time"
 )
 
 // SMTPConnection holds the settings of an outgoing connection of type smtp.
@@ -12,8 +13,11 @@ type SMTPConnection struct {
 	Hello      string `json:"hello" title:"EHLO name" help:"Host name that the node announces to the server. By default, the node's IP address on the connection." example:"signalbox.example.com" advanced:"true" class:"site"`
 	MaxMessage Size   `json:"max_message" title:"Max message size" help:"A larger message is rejected before it is sent. Encoding adds about 37% to the size of attachments." default:"25MiB" advanced:"true" class:"portable"`
 
-	ConfirmTimeout Duration `json:"confirm_timeout" title:"Confirmation timeout" help:"How long the server may take to confirm a mail; RFC 5321 recommends 10m. With it, an upload continues while it progresses, and an unconfirmed mail is never sent again automatically. With 0s, the connection's timeout limits the whole mail." example:"10m" advanced:"true" class:"portable"`
+	ConfirmTimeout Duration `json:"confirm_timeout" title:"Confirmation timeout" help:"How long the server may take to confirm a mail. An unconfirmed mail is an unknown outcome, and is never sent again automatically." default:"10m" was:"0s" advanced:"true" class:"portable"`
 }
+
+// defaultConfirmTimeout is the default of [SMTPConnection.ConfirmTimeout], from RFC 5321, section 4.5.3.2.6.
+const defaultConfirmTimeout = Duration(10 * time.Minute)
 
 func (s *OutgoingSpec) validateSMTP(f *Faults) {
 	s.validateServer(f, true)

@@ -116,7 +116,7 @@ func (p *planner) compare(doc Document, after json.RawMessage) {
 	change := Change{Op: Create, Kind: doc.Kind, Name: doc.Name, Spec: after}
 	var before json.RawMessage
 	if def, ok := p.in.Current.Get(doc.Kind, doc.Name); ok {
-		if bytes.Equal(def.Spec, after) {
+		if bytes.Equal(def.Spec, after) || bytes.Equal(canonical(def.Kind, def.Spec), after) {
 			return
 		}
 		change.Op, change.Base, before = Update, def.Version, def.Spec

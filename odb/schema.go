@@ -11,6 +11,7 @@ import (
 // standard it has `x-ref` (the kind that a text names), `x-when` (the field and
 // values under which a field applies), `x-secret`, `x-secret-names` (which names of a
 // map, in lower case, stand for secrets), `x-type` (duration, size, json),
+// `x-default-if` (another default for one value of another field),
 // `x-variable` (the field, or each value of a map, also accepts {"var": NAME}),
 // `x-advanced`, `x-show`, `x-one-of`, `x-rank`, `x-beside` and `x-ref-types` (the form tags of [Field]) and
 // `x-order` (the order of declaration), from which forms are made. It describes
@@ -104,6 +105,7 @@ func fieldSchema(f Field) map[string]any {
 	set("title", f.Title, f.Title != "")
 	set("description", f.Help, f.Help != "")
 	set("default", f.defaultValue(), f.Default != "")
+	set("x-default-if", f.defaultIf.schema(), f.defaultIf != nil)
 	set("examples", f.examples(), f.Example != "")
 	set("minLength", 1, f.Required && f.Type == TypeString)
 	set("minItems", 1, f.Required && f.Type == TypeList)

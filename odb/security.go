@@ -9,6 +9,9 @@ import (
 	"signalbox.internal/odb/keypair"
 )
 
+// AnyAudience in [SecuritySpec.Audience] accepts a token whatever its aud claim.
+const AnyAudience = "*"
+
 // SecuritySpec is a credential: a channel demands it or an outgoing presents it.
 type SecuritySpec struct {
 	Type     string `json:"type" title:"Type" help:"Authentication method. jwt and certificate apply only to incoming requests, and oauth2 and ntlm only to outgoing connections. pgp holds keys for files and blobs. hmac verifies and signs webhooks." enum:"basic,apikey,jwt,certificate,oauth2,ntlm,pgp,hmac" default:"basic" class:"portable"`
@@ -29,7 +32,7 @@ type SecuritySpec struct {
 	JWKSEvery  Duration          `json:"jwks_every" title:"JWKS refresh" help:"How often the JWKS document is refreshed." when:"type=jwt" default:"15m" advanced:"true" class:"portable"`
 	JWKSAllow  []string          `json:"jwks_allow" title:"JWKS allowed networks" help:"The JWKS URL and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=jwt" class:"site"`
 	Issuer     string            `json:"issuer" title:"Issuer" help:"Required value of the iss claim. If empty, any issuer is accepted." when:"type=jwt" class:"site"`
-	Audience   []string          `json:"audience" title:"Audience" help:"The aud claim must contain one of these values. If empty, any audience is accepted." when:"type=jwt" class:"site"`
+	Audience   []string          `json:"audience" title:"Audience" help:"The aud claim must contain one of these values; * accepts any audience. If empty, only tokens without aud are accepted." when:"type=jwt" class:"site"`
 	Claims     map[string]string `json:"claims" title:"Required claims" help:"Claims and their required values. An array claim must contain the value, and a scope claim is treated as a space-separated list. A valid token without them receives 403." when:"type=jwt" advanced:"true" class:"site"`
 	UserClaim  string            `json:"user_claim" title:"User claim" help:"Claim that services see as the user name." when:"type=jwt" default:"sub" advanced:"true" class:"portable"`
 	Leeway     Duration          `json:"leeway" title:"Leeway" help:"Allowed clock skew." when:"type=jwt" default:"30s" advanced:"true" class:"portable"`

@@ -61,7 +61,7 @@ func ParseValues(kind string, raw []byte) (Values, error) {
 
 func (e encoder) flatten(out Values, object reflect.Value, fields []Field, at string) {
 	for i := range fields {
-		f := &fields[i]
+		f := fields[i].in(object)
 		if _, applies := f.choice(object); !applies {
 			continue
 		}
@@ -80,7 +80,7 @@ func (e encoder) flatten(out Values, object reflect.Value, fields []Field, at st
 			}
 			out[here] = Value{JSON: string(text), Secret: s}
 		default:
-			text, _, _ := e.field(v, f, here) //nolint:errcheck // only secrets can fail
+			text, _, _ := e.field(v, f, here, precedent{}) //nolint:errcheck // only secrets can fail
 			out[here] = Value{JSON: string(text)}
 		}
 	}

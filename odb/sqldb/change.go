@@ -136,7 +136,7 @@ func (f *faultList) change(c odb.Change) checkedChange {
 	if f.clearSecrets(key, spec) {
 		return w
 	}
-	if w.doc, err = odb.Encode(spec); err != nil {
+	if w.doc, err = odb.EncodeLike(spec, c.Spec); err != nil {
 		f.addError(key, err)
 	}
 	return w

@@ -79,7 +79,7 @@ func (a *applier) follow() error {
 			}
 			return name
 		})
-		if e.after.spec, err = odb.Encode(spec); err != nil {
+		if e.after.spec, err = odb.EncodeLike(spec, e.before.spec); err != nil {
 			return fmt.Errorf("rewrite %s: %w", e.before.key(), err)
 		}
 		e.spec = spec

@@ -94,7 +94,7 @@ func (a *applier) rebind(e *edit, variables odb.Variables) {
 	}
 	if err == nil && !a.faults.clearSecrets(key, spec) {
 		e.spec = spec
-		e.after.spec, err = odb.Encode(spec)
+		e.after.spec, err = odb.EncodeLike(spec, e.after.spec)
 	}
 	if err != nil {
 		a.faults.addError(key, err)

@@ -11,26 +11,27 @@ import (
 // weekdayNumber matches the numbers of a weekday field that are days, not steps or ordinals.
 var weekdayNumber = regexp.MustCompile(`(^|[,-])[0-9]+`)
 
-// CronWarning describes a valid cron expression that Quartz would run on other days, and is
-// empty otherwise. A "?" suggests Quartz, where Sunday is 1; here, as in cron and Spring,
-// Sunday is 0 or 7.
-func CronWarning(expression string) string {
+// AmbiguousWeekdays checks whether Quartz would run a valid cron expression on other days. If so,
+// it returns the same schedule with day names, and the reason. A "?" suggests Quartz, where Sunday
+// is 1; here, as in cron and Spring, Sunday is 0 or 7.
+func AmbiguousWeekdays(expression string) (withNames, reason string) {
 	if !strings.Contains(expression, "?") {
-		return ""
+		return "", ""
 	}
 	ours, err := parseCron(expression)
 	if err != nil {
-		return ""
+		return "", ""
 	}
 	fields := strings.Fields(expression)
 	before, weekdays := strings.Join(fields[:len(fields)-1], " ")+" ", fields[len(fields)-1]
 	named := before + nameWeekdays(weekdays, 1)
 	quartz, err := parseCron(named)
 	if err != nil || quartz.weekdayText() == ours.weekdayText() {
-		return ""
+		return "", ""
 	}
-	return fmt.Sprintf("the weekday %q is ambiguous: here it means %s, in Quartz %s; use day names: %q keeps the schedule, %q matches Quartz",
-		weekdays, ours.weekdayText(), quartz.weekdayText(), before+nameWeekdays(weekdays, 0), named)
+	withNames = before + nameWeekdays(weekdays, 0)
+	return withNames, fmt.Sprintf("the weekday %q is ambiguous: in cron it means %s, in Quartz %s; use day names: %q matches cron, %q matches Quartz",
+		weekdays, ours.weekdayText(), quartz.weekdayText(), withNames, named)
 }
 
 // nameWeekdays replaces day numbers with names, given the number of Sunday. A number

@@ -160,7 +160,7 @@ func (l *link) authenticate(ctx context.Context, w *wire, o options) (*session, 
 		}
 	}
 	o.username, o.keepAlive, o.timeout = l.spec.Username, l.spec.MQTT.KeepAlive.Std(), l.spec.Timeout.Std()
-	o.extend = l.spec.ExtendTimeout
+	o.extend = true
 	connect := connect3
 	if w.v5 {
 		connect = connect5

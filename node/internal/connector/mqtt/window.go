@@ -24,7 +24,7 @@ const (
 
 // receiveMaximum is the window that an MQTT 5 login announces.
 func (s *source) receiveMaximum() int {
-	if s.channel.S.Readings.Buffer == "disk" {
+	if s.channel.S.Readings.OnDisk() {
 		return bufferedWindow
 	}
 	return s.Prefetch()

@@ -121,4 +121,4 @@ func (b countedBody) Read(p []byte) (int, error) {
 }
 
 // LimitOf returns the timeout of a connection.
-func LimitOf(spec *odb.OutgoingSpec) Limit { return Limit{spec.Timeout.Std(), spec.ExtendTimeout} }
+func LimitOf(spec *odb.OutgoingSpec) Limit { return Limit{spec.Timeout.Std(), true} }

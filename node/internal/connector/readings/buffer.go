@@ -125,7 +125,7 @@ func (b *Buffer) log() *slog.Logger { return b.store.log.With("channel", b.histo
 
 // usesDisk includes a broker's channel whose buffer was turned off, which uses it until it is empty.
 func usesDisk(spec *odb.ChannelSpec) bool {
-	return spec != nil && (spec.Readings.Buffer == "disk" || FromBroker(spec.Transport))
+	return spec != nil && (spec.Readings.OnDisk() || FromBroker(spec.Transport))
 }
 
 func (b *Buffer) waiting() int64 {

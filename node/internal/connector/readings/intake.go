@@ -27,7 +27,7 @@ func FromBroker(transport string) bool { return transport == "mqtt" }
 
 // HasBuffer reports whether a channel's messages wait in a buffer on each node.
 func HasBuffer(transport, buffer string) bool {
-	return Buffered(transport) || FromBroker(transport) && buffer == "disk"
+	return Buffered(transport) || FromBroker(transport) && buffer != "memory"
 }
 
 func (b *Buffer) fromBroker() bool { return FromBroker(b.spec.Transport) }

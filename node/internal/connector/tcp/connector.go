@@ -50,7 +50,7 @@ func (Connector) Transport() string { return "tcp" }
 func (Connector) Descriptor() connector.Descriptor {
 	return connector.Descriptor{
 		Title: "TCP", Settings: connectionSettings{}, Validate: validateConnection,
-		Shared: []string{"host", "port", "allow", "tls", "timeout", "extend_timeout", "connect_timeout", "rate_limit"},
+		Shared: []string{"host", "port", "allow", "tls", "timeout", "connect_timeout", "rate_limit"},
 		Source: channelSettings{}, ValidateSource: validateChannel, Metadata: metadata{},
 	}
 }

@@ -45,6 +45,9 @@ type channelSettings struct {
 // DefaultCharset implements [connector.CharsetSettings].
 func (s *channelSettings) DefaultCharset() string { return s.Charset }
 
+// ListenAddress implements the interface that [odb.ListenAddress] asks for.
+func (s *channelSettings) ListenAddress() string { return s.Listen }
+
 func (s *channelSettings) framing() framing { return framing{s.Framing, s.LengthBytes} }
 
 func validateChannel(spec *odb.ChannelSpec) (f odb.Faults) {
@@ -108,7 +111,7 @@ type connectionSettings struct {
 	MaxReply    odb.Size `json:"max_reply" title:"Max reply size" help:"A larger reply fails the call. At most 16MiB." default:"1MiB" advanced:"true" class:"portable"`
 
 	ConnectionPerMessage bool `json:"connection_per_message,omitempty" title:"One connection per message" help:"Close the connection after each message. Without it, a receiver that closes connections itself can miss messages." class:"portable"`
-	FinalAE              bool `json:"final_ae,omitempty" title:"Treat AE as final" help:"An HL7 message that the receiver rejects with AE is not retried, and a waiting sender gets AE with the receiver's text." class:"portable"`
+	FinalAE              bool `json:"final_ae" title:"Treat AE as final" help:"An HL7 message that the receiver rejects with AE is not retried, and a waiting sender gets AE with the receiver's text." default:"true" was:"false" class:"portable"`
 	ApplicationAck       bool `json:"application_ack,omitempty" title:"Wait for application acknowledgement" help:"After CA, wait for AA, AE or AR if MSH-16 is AL, SU or ER. Set it if the receiver sends both on the same connection." class:"portable"`
 
 	ErrorWait odb.Duration `json:"error_wait,omitempty" title:"Wait for an error" help:"With application_ack, if MSH-16 is ER: a message has succeeded if no error arrives for this long after CA. 0s means 2s." advanced:"true" class:"portable"`

@@ -91,7 +91,7 @@ func (l *link) exchangeWith(ctx context.Context, frame []byte, o exchangeOptions
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, deadline.Sub(start))
 	}
-	return l.pool.Transfer(ctx, l.spec.ExtendTimeout, func(s *slot, timeout *progress.Timeout) (bool, error) {
+	return l.pool.Transfer(ctx, true, func(s *slot, timeout *progress.Timeout) (bool, error) {
 		c, err := l.connectionFor(ctx, s, read == nil, o.unused)
 		if err != nil {
 			return false, connector.Unavailable(l.host.Name(), false, err)

@@ -51,7 +51,6 @@ func (a openArgs) options(tempDir string) (records.Options, error) {
 		File: odb.FileRules{Charset: a.Charset, Sheet: a.Sheet, Columns: a.Columns, Record: strings.Join(a.Records, "/"), MaxSize: maxUnpacked},
 	}
 	spec.File.BytePositions, spec.File.RecordLength = a.BytePositions, a.RecordLength
-	spec.HL7Exact = a.ExactHL7
 	if a.NoHeader {
 		spec.CSV.Header = "absent"
 	}
@@ -61,6 +60,7 @@ func (a openArgs) options(tempDir string) (records.Options, error) {
 	}
 	rules.TempDir = tempDir
 	options, format := rules.RecordOptions(), payload.FormatOf(a.Format).Format
+	options.ExactHL7 = a.ExactHL7
 	if isTree := a.Format == payload.JSON || a.Format == payload.XML; isTree && len(a.Records) == 0 || !format.HasRecords() {
 		format.Read = func(r io.Reader, o records.Options) (records.Reader, error) { return readDocument(rules, r, o) }
 		options.Formats = append([]records.Format{format}, options.Formats...)

@@ -19,7 +19,6 @@ var afterD521bae = []addedFeature{
 	{"channel field readings.values.missing", "missing"},
 	{"monitoring field traces.cert", "cert"},
 	{"monitoring field traces.proxy", "proxy"},
-	{"outgoing field extend_timeout", "extend_timeout"},
 	{"outgoing field keep_slashes", "keep_slashes"},
 	{"outgoing field smtp.confirm_timeout", "confirm_timeout"},
 	{"security field consent", "consent"},

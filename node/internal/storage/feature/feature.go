@@ -3,6 +3,7 @@ package feature
 import (
 	_ "embed"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -21,6 +22,9 @@ const (
 	negativeSerial = "a certificate with a negative serial number"
 	largeWSDL      = "a WSDL larger than 2 MiB"
 	hl7Batches     = "file.batch with body=hl7"
+
+	// SafeDefaults is support for everything that is new in release 1.1.
+	SafeDefaults = "a feature of Signalbox 1.1"
 
 	// DurableMessages is support for storing queues, dead letters and cursors in the ODB.
 	DurableMessages = "durable messages"
@@ -98,6 +102,7 @@ var capabilities = []string{
 	listedOrder,
 	builderLevelTwo,
 	zatoServices,
+	SafeDefaults,
 }
 
 // baselineText lists, one per line, the features of the releases that predate [Announce]. It never
@@ -121,6 +126,7 @@ var supportedFeatures = sync.OnceValue(func() []string {
 	all := slices.Clone(capabilities)
 	for _, kind := range odb.Kinds() {
 		all = append(all, kindFeatures(kind.Name, odb.Fields(kind.New()))...)
+		all = append(all, fieldFeatures(kind.Name+" field ", odb.RetiredFields(kind.New()))...)
 	}
 	slices.Sort(all)
 	return slices.DeleteFunc(all, func(name string) bool { return baseline()[name] })
@@ -185,6 +191,9 @@ func featuresUsedBy(changes []odb.Change) usage {
 		if file, _ := spec["file"].(map[string]any); spec["body"] == "hl7" && file["batch"] != nil && file["batch"] != 0.0 {
 			used.add(hl7Batches, c.Key())
 		}
+		if audience, _ := spec["audience"].([]any); slices.Contains(audience, any(odb.AnyAudience)) {
+			used.add(SafeDefaults, c.Key())
+		}
 		if wsdlSize(spec) > 2<<20 {
 			used.add(largeWSDL, c.Key())
 		}
@@ -229,6 +238,9 @@ func (u usage) addObject(prefix string, fields []odb.Field, object map[string]an
 			u.add(name+" with "+f.WhenField+"="+choice, usedBy)
 		} else if object[f.WhenOr] == true { // releases announce no such combination, so any other shows that they know the field
 			u.add(name+" with "+f.WhenField+"="+f.WhenIn[0], usedBy)
+		}
+		if f.Was != "" && fmt.Sprint(value) == f.Was { // the previous release would omit it as its default
+			u.add(SafeDefaults, usedBy)
 		}
 		u.addValue(name, f, value, usedBy)
 	}

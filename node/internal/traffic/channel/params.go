@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/library"
 )
 
-const paramsMerge = "merge"
+const paramsSeparate = "separate"
 
 // query is the decoded query of a request, its names in the order of their first
 // appearance.
@@ -66,7 +66,7 @@ func parseQuery(raw string) (q *query, fault string) {
 }
 
 // merges reports whether parameters become fields of the input.
-func (x *exchange) merges() bool { return x.e.spec.Params == paramsMerge }
+func (x *exchange) merges() bool { return x.e.spec.Params != paramsSeparate }
 
 // merge puts the query and path parameters into the object.
 func (x *exchange) merge(o *library.Object, q *query) {

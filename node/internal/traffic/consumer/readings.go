@@ -113,7 +113,7 @@ const resumeWindow = 3 * time.Second
 // yieldsTo reports whether a poller leaves a free lease to its last holder. That node may have a backlog on disk,
 // which this node's readings would overtake.
 func (cr *channelRunner) yieldsTo(holder string, electionBegan time.Time) bool {
-	return cr.fills && cr.channel.S.Readings.Buffer == "disk" && holder != "" && holder != cr.m.cfg.Node && time.Since(electionBegan) < resumeWindow
+	return cr.fills && cr.channel.S.Readings.OnDisk() && holder != "" && holder != cr.m.cfg.Node && time.Since(electionBegan) < resumeWindow
 }
 
 // watchHolder records until when another node has polled, so that a takeover can report its gap.
