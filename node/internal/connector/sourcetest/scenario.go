@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 )
 
@@ -135,9 +136,13 @@ func (s *scenario) warmUp(nodes int) {
 	})
 }
 
-// message builds the next message. Without a key, it gets one of its own.
+// message builds the next message. Without a key, it gets one of its own. From the first message
+// on, a failure could be lost data, and is never rerun.
 func (s *scenario) message(b body, key string) Message {
 	s.t.Helper()
+	if s.sent == 0 {
+		testkit.NoRerun(s.t)
+	}
 	s.sent++
 	b.Text = sampleText
 	text, err := json.Marshal(b)

@@ -27,7 +27,7 @@ var steadyScenarios = []string{"failures", "retry", "order", "outage", "sharing"
 func Run(t *testing.T, d Driver) {
 	t.Helper()
 	testkit.Needs(t, testkit.Integration)
-	testkit.NoRerun(t)
+	testkit.AllowRerun(t, "node processes") // until a scenario has its first message
 	s := &suite{Driver: d}
 	server := httptest.NewServer(&s.recorder)
 	t.Cleanup(server.Close)
