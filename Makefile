@@ -40,14 +40,16 @@ WINE_PACKAGES := wine wine64 gcc-mingw-w64-x86-64-win32
 # What only the chaos tier installs.
 CHAOS_SERVERS := kcat samba-ad-dc samba-ad-provision apache2-bin libapache2-mod-auth-gssapi gss-ntlmssp
 DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
+# What the tests in build/tiers/smoke.go need.
+SMOKE := postgresql openssh-server iproute2 iptables chromium $(WINE_PACKAGES) $(DESKTOP)
 
 # Runs a tier with the binary that test-binary builds once for all packages.
 TEST_DIR := $(CURDIR)/build/dev/test
 TIER     := SIGNALBOX_TEST_BINARY="$(TEST_DIR)/signalbox" go run ./build/tiers
-# Names the desktop app only if test-servers could build it.
+# Names the desktop app only if test-desktop could build it.
 WITH_DESKTOP := SIGNALBOX_TEST_DESKTOP="$$(ls "$(TEST_DIR)/signalbox-desktop" 2>/dev/null || true)"
-WITH_TOOLS   := $(WITH_DESKTOP) PATH="$(CURDIR)/$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_PACKAGE="$(TEST_DIR)/signalbox.deb" \
-	SIGNALBOX_TEST_WINDOWS_BINARY="$(TEST_DIR)/signalbox.exe"
+WITH_WINDOWS := SIGNALBOX_TEST_WINDOWS_BINARY="$(TEST_DIR)/signalbox.exe"
+WITH_TOOLS   := $(WITH_WINDOWS) PATH="$(CURDIR)/$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_PACKAGE="$(TEST_DIR)/signalbox.deb"
 
 # All targets share one build cache through build/env.sh. Only releases are built without it.
 export CGO_ENABLED := 0
@@ -57,17 +59,19 @@ endif
 
 # Linking takes a fifth of the CPU time of tests that bypass Go's test cache; see build/toolexec.sh.
 LINK_CACHE_KB := 12000000
-test-integration chaos bench e2e: export SIGNALBOX_LINK_CACHE_KB := $(LINK_CACHE_KB)
+test-smoke test-integration chaos bench e2e: export SIGNALBOX_LINK_CACHE_KB := $(LINK_CACHE_KB)
 ifneq ($(filter true 1,$(CI)),)
 export SIGNALBOX_LINK_CACHE_KB := $(LINK_CACHE_KB)
-PLATFORMS := all
 endif
 
 ifeq ($(FRESH),1)
 export SIGNALBOX_TEST_FRESH := 1
 endif
 
-.PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers test-modules test-package chaos check bench bench-go fmt docs audit icons dist distcheck clean go
+.PHONY: help run desktop ui e2e screenshots lint lint-platforms test test-smoke test-integration chaos check bench bench-go fmt docs audit icons dist distcheck clean go
+.PHONY: test-binary smoke-servers test-servers test-desktop test-windows test-browser test-modules test-package
+# A tier's prerequisites install programs and then build with them, in the listed order.
+.NOTPARALLEL:
 
 help: ## List these targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
@@ -87,17 +91,20 @@ e2e: go ## Run the UI tests in Chromium against a real cluster, in light and dar
 screenshots: go ## Retake the pictures of the manual in docs/images (NAMES="…" selects some)
 	@build/ui.sh pictures $(NAMES)
 
-lint: go $(GOLANGCI) ## Check formatting, lint rules for Go, TypeScript and Python, types, go.mod and licences (PLATFORMS=all as in CI)
+lint: go $(GOLANGCI) ## Check formatting, lint rules for Go, TypeScript and Python, types, go.mod and licences, and compile for Windows
 	@echo "==> go mod tidy -diff"
 	@go mod tidy -diff
 	@echo "==> golangci-lint fmt --diff (fix with: make fmt)"
 	@$(GOLANGCI) fmt --diff
-	@build/golint.sh $(GOLANGCI) $(PLATFORMS)
+	@build/golint.sh $(GOLANGCI)
 	@go test ./build/rules
 	@build/ui.sh lint
 	@build/typecheck.sh
 	@build/pycheck.sh
 	@build/dist.sh licences
+
+lint-platforms: go $(GOLANGCI) ## Lint the Go files of every platform and build tag, and compile for macOS (part of test-integration)
+	@build/golint.sh $(GOLANGCI) all
 
 test: $(if $(PKG),go,test-binary) ## Run the unit tests whose inputs changed, Go and UI (FRESH=1 runs all; PKG=./DIR and RUN=regexp select Go tests)
 ifdef PKG
@@ -108,41 +115,55 @@ else
 	@$(TIER) unit
 endif
 
-test-integration: test-binary test-servers test-modules test-package ## Run the integration tier: race detector, real servers, namespaces, Chromium, the desktop window (about 45 minutes)
+test-smoke: test-binary smoke-servers test-desktop test-windows test-browser ## Run the smoke set of the gate: the drill, PostgreSQL, the race detector, Chromium, the desktop window, Wine
+	@$(WITH_DESKTOP) $(WITH_WINDOWS) $(TIER) smoke '$(value ONLY)'
+
+test-integration: test-binary test-servers test-windows test-browser test-modules test-package $(GOLANGCI) ## Run the checks that are not in the gate; skips unchanged suites that passed (ONLY=regexp, FRESH=1)
 	@go test -c -o "$(TEST_DIR)/source-node" ./node/internal/connector/sourcetest
 	@SIGNALBOX_TEST_SOURCE_NODE="$(TEST_DIR)/source-node" $(WITH_TOOLS) $(TIER) integration '$(value ONLY)'
 
-chaos: test-binary test-servers test-modules test-package ## Run the chaos tier: long fault runs with a random seed; skips unchanged suites that passed (ONLY=regexp, FRESH=1)
+chaos: test-binary test-servers test-desktop test-windows test-modules test-package ## Run the chaos tier: long fault runs with a random seed; skips unchanged suites that passed (ONLY=regexp, FRESH=1)
 	@build/setup.sh --optional $(CHAOS_SERVERS) $(foreach v,$(MYSQL_OLDER),mysql-server=$(v)) rabbitmq-server=$(RABBITMQ_VERSION) \
 		$(foreach v,$(PYTHON_VERSIONS),python=$(v),$(PYTHON_LIBRARIES)) windows-python=$(WINDOWS_PYTHON)
 	@if build/setup.sh --check nodejs npm; then build/plsql.sh; fi
-	@$(WITH_TOOLS) $(TIER) chaos '$(value ONLY)'
+	@$(WITH_DESKTOP) $(WITH_TOOLS) $(TIER) chaos '$(value ONLY)'
 
 test-binary: go
 	@echo "==> go build ./node/cmd/signalbox"
 	@build/update-binary.sh "$(TEST_DIR)/signalbox" ./node/cmd/signalbox
 
+smoke-servers:
+	@build/setup.sh --optional $(SMOKE)
+
 test-servers: go $(H2SPEC)
 	@build/setup.sh --optional $(SERVERS) $(WINE_PACKAGES) $(DESKTOP) chromium mysql-server=$(MYSQL_VERSION) minio-server=$(MINIO_VERSION)
-	@rm -f "$(TEST_DIR)/signalbox-desktop"
 	@if build/setup.sh --check nodejs npm >/dev/null; then build/ui.sh deps; fi
+
+test-desktop: go
+	@rm -f "$(TEST_DIR)/signalbox-desktop"
 	@if build/setup.sh --check $(DESKTOP) >/dev/null; then build/desktop.sh build "$(TEST_DIR)/signalbox-desktop"; fi
+
+test-windows: go
+	@if build/setup.sh --check $(WINE_PACKAGES) >/dev/null; then echo "==> GOOS=windows go build ./node/cmd/signalbox"; \
+		GOOS=windows GOARCH=amd64 go build -o "$(TEST_DIR)/signalbox.exe" ./node/cmd/signalbox; fi
+
+# The browser suites run side by side, so what they share is built first.
+test-browser: go
+	@if build/setup.sh --check nodejs npm chromium >/dev/null; then build/ui.sh programs; fi
 
 # TestServicesInGo builds offline in a workspace, which needs more modules than the node does.
 test-modules: test-binary
 	@export GOWORK="$(TEST_DIR)/modules.work"; rm -f "$$GOWORK"; go work init "$(CURDIR)"; go list -deps ./node/... >/dev/null
 
-test-package: test-binary test-servers $(NFPM)
+test-package: test-binary $(NFPM)
 	@rm -f "$(TEST_DIR)/signalbox.deb"
 	@if build/setup.sh --check nodejs npm dpkg-deb >/dev/null; then NFPM="$(CURDIR)/$(NFPM)" build/dist.sh deb "$(TEST_DIR)/signalbox.deb"; fi
-	@if build/setup.sh --check $(WINE_PACKAGES) >/dev/null; then echo "==> GOOS=windows go build ./node/cmd/signalbox"; \
-		GOOS=windows GOARCH=amd64 go build -o "$(TEST_DIR)/signalbox.exe" ./node/cmd/signalbox; fi
 
 check: lint ## Run the pre-commit checks: make lint, the desktop app for Windows, then make test
 	@build/desktop.sh windows
 	@$(MAKE) test
 
-bench: test-binary test-servers ## Run the bench tier and print a table of results and targets; skips unchanged suites that passed (ONLY=regexp, FRESH=1)
+bench: test-binary test-servers test-desktop ## Run the bench tier and print a table of results and targets; skips unchanged suites that passed (ONLY=regexp, FRESH=1)
 	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-pymysql python3-requests postgresql mariadb-server e2fsprogs
 	@$(WITH_DESKTOP) $(TIER) bench '$(value ONLY)'
 

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Lints this platform's Go files with golangci-lint ($1). With "all" as $2, it lints every Go file,
-# and compiles the node and the app for Windows and macOS.
+# Lints this platform's Go files with golangci-lint ($1), and compiles the node and the app for Windows.
+# With "all" as $2, it lints every Go file, and compiles them for macOS instead.
 #
 # Each build configuration lints only the packages with files that no earlier one included.
 # A file that none of them includes is an error.
@@ -33,11 +33,17 @@ lint() {
 	"$golangci" run --build-tags "$tags" $(sed 's,/[^/]*$,,' "$work/new" | sort -u) || status=1
 }
 
+# compile builds the node and the app for the system $1 and architecture $2.
+compile() {
+	echo "==> compile the node and the app for $1/$2"
+	GOOS=$1 GOARCH=$2 go build ./node/cmd/signalbox . || status=1
+}
+
 # Exempt: the first only embeds frontend/dist, which need not be built; no supported system uses the second.
 printf '%s\n' ./frontend/embed_ui.go ./odb/sqldb/volume/of_other.go >"$work/linted"
 if [ "${2:-}" != all ]; then
 	lint "$(go env GOOS)" "$(go env GOARCH)"
-	echo "==> other platforms and build tags are left to CI (or: make lint PLATFORMS=all)"
+	compile windows amd64
 	exit $status
 fi
 lint linux amd64
@@ -51,8 +57,5 @@ for file in $(sort -u "$work/ignored" | comm -23 - "$work/linted"); do
 	status=1
 done
 
-for platform in windows/amd64 darwin/arm64; do
-	echo "==> compile the node and the app for $platform"
-	GOOS=${platform%/*} GOARCH=${platform#*/} go build ./node/cmd/signalbox . || status=1
-done
+compile darwin arm64
 exit $status

@@ -4,11 +4,12 @@
 #   build/ui.sh deps|build|fresh|test|lint    fresh builds when something is newer than the last
 #       build; lint looks over all TypeScript of the repository, by .oxlintrc.json
 #   build/ui.sh templates                     renders the code templates into build/dev/templates
+#   build/ui.sh programs                      builds the UI, the node and the console for e2e
 #   build/ui.sh test --json                   prints events for build/tiers, as does e2e --json
 #   build/ui.sh e2e [--short] [--json] [FOLDER] [AREA…]
 #       drives it in Chromium against a real cluster; pictures go into FOLDER, which has a
-#       slash in it; areas are the files of frontend/e2e (all without one). The short form
-#       audits each screen once, in one theme, and uses fewer definitions
+#       slash in it; areas are the files of frontend/e2e, or the groups of its run.mjs (all without one).
+#       The short form audits each screen once, in one theme, and uses fewer definitions
 #   build/ui.sh pictures [NAME…]              retakes the pictures in docs/images (all without a name)
 #
 # The versions are those of frontend/package-lock.json, no others.
@@ -42,6 +43,8 @@ bundle() {
 }
 
 build_programs() {
+	. ../build/env.sh
+	fresh || bundle
 	mkdir -p ../build/dev
 	echo "==> go build the node and the console"
 	(cd .. && go build -tags testkind,ui -o build/dev/e2e-node ./node/cmd/signalbox &&
@@ -71,10 +74,9 @@ lint)
 	# oxlint skips folders that Git ignores, so the files are named. A mapping has a line per field.
 	oxlint --type-aware --quiet --deny-warnings --allow max-lines-per-function build/dev/templates/typescript/*/src/*.ts
 	;;
+programs) build_programs ;;
 e2e)
-	. ../build/env.sh
 	../build/setup.sh chromium
-	fresh || bundle
 	build_programs
 	shift
 	flags=
@@ -83,23 +85,24 @@ e2e)
 	/*) folder=$1 && shift && set -- --shots "$folder" "$@" ;;
 	*/*) folder=$here/$1 && shift && set -- --shots "$folder" "$@" ;;
 	esac
+	if [ "$*" != demo ]; then # the tests have no network; the smoke set's area needs no server
+		../build/testservers/npm.sh opcua server.mjs >/dev/null
+		../build/testservers/npm.sh oidc provider.mjs >/dev/null
+	fi
 	set -- $flags "$@"
 	echo "==> node e2e/run.mjs $* (a real cluster, a real browser)"
-	../build/testservers/npm.sh opcua server.mjs >/dev/null # the tests have no network
 	../build/setup.sh iproute2 # clusters announce themselves, and no network may hear of these
 	../build/ownnet/ownnet.sh node e2e/run.mjs ../build/dev/e2e-node ../build/dev/e2e-console "$@"
 	;;
 pictures)
-	. ../build/env.sh
 	../build/setup.sh chromium iproute2 pngquant
-	fresh || bundle
 	build_programs
 	shift
 	echo "==> node e2e/pictures.mjs $* (into docs/images)"
 	../build/ownnet/ownnet.sh node e2e/pictures.mjs ../build/dev/e2e-node ../build/dev/e2e-console ../docs/images "$@"
 	;;
 *)
-	echo "build/ui.sh: unknown command $1; expected deps, build, fresh, test, templates, lint, e2e or pictures" >&2
+	echo "build/ui.sh: unknown command $1; expected deps, build, fresh, test, templates, lint, programs, e2e or pictures" >&2
 	exit 1
 	;;
 esac

@@ -23,7 +23,7 @@ import (
 	"signalbox.internal/build/testkit"
 )
 
-// program is the app as it is shipped; make test-integration builds it and says where it is.
+// program is the app as it is shipped; make test-smoke builds it and says where it is.
 const program = "SIGNALBOX_TEST_DESKTOP"
 
 // patience is for a busy machine; the figures are in the log.
@@ -245,7 +245,7 @@ func remembers(dir string) (r remembered) {
 func TestWindow(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	if os.Getenv(program) == "" {
-		testkit.Missing(t, "%s is not set; make test-integration builds the desktop app", program)
+		testkit.Missing(t, "%s is not set; make test-smoke builds the desktop app", program)
 	}
 	s, dir := newScreen(t), t.TempDir()
 	offline(t, dir, 20)

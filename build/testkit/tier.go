@@ -14,7 +14,7 @@ type Tier string
 // The tiers. Each runs the tests of Unit; Chaos and Bench also run those of Integration.
 const (
 	Unit        Tier = "unit"        // make test, and plain go test
-	Integration Tier = "integration" // make test-integration
+	Integration Tier = "integration" // make test-smoke and make test-integration
 	Chaos       Tier = "chaos"       // make chaos
 	Bench       Tier = "bench"       // make bench
 )
@@ -71,7 +71,7 @@ func NoRerun(tb testing.TB) {
 }
 
 // AllowRerun lets the integration tier rerun a failure of this test or its subtests. Only the helpers
-// that start an external server, a browser or several node processes call it. [NoRerun] takes precedence.
+// that start an external server, a browser or node processes call it. [NoRerun] takes precedence.
 func AllowRerun(tb testing.TB, uses string) {
 	tb.Helper()
 	if In(Integration) {

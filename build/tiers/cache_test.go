@@ -159,6 +159,11 @@ func TestInputsOfRealSuites(t *testing.T) {
 			has:    []string{"frontend/package-lock.json", "docs/testing.md", "LICENSE", "node/sdk/typescript/index.ts", "odb/shellword/testdata/windows.json"},
 			lacks:  []string{connector},
 		},
+		"browser": {
+			inputs: *browser().inputs,
+			has:    []string{connector, "frontend/e2e/run.mjs", "docs/testing.md", "app/vault/vault.go", "build/released/3e6959c/mapper/csv.json", "build/testservers/npm.sh"},
+			lacks:  []string{"odb/decode_test.go"},
+		},
 		"databases": {
 			inputs: inputs{packages: []string{"./odb/sqldb"}},
 			has:    []string{"go.sum", "odb/spec.go", "odb/sqldb/kind_test.go", "build/testservers/npm.sh", "build/plsql/check.js"},

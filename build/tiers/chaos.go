@@ -16,7 +16,7 @@ import (
 // Each suite can be run on its own.
 func chaos(flags []string) ([]suite, error) {
 	found, err := findTests(os.DirFS("."), "testkit.Chaos", "testkit.Seed", "testkit.Rand")
-	var suites, last []suite
+	var suites []suite
 	for _, p := range found {
 		if !slices.Contains(longest, p.dir) {
 			suites = append(suites, goSuite(p.dir, append(slices.Clone(flags), only(p.tests...)), "./"+p.dir))
@@ -26,16 +26,14 @@ func chaos(flags []string) ([]suite, error) {
 			s := goSuite(p.dir+" "+test, append(slices.Clone(flags), only(test)), "./"+p.dir)
 			if s.exclusive = slices.Contains(needIdleMachine, test); s.exclusive {
 				s.env = append(s.env, "TMPDIR="+os.TempDir()) // no linker competes for the disk
-				last = append(last, s)
-			} else {
-				suites = append(suites, s)
 			}
+			suites = append(suites, s)
 		}
 	}
 	raced, raceErr := fullRaceSuites(os.DirFS("."), flags)
 	python, pythonErr := pythonSuites(flags)
 	wine, wineErr := wineSuites(flags)
-	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), python, raced, wine, last), errors.Join(err, raceErr, pythonErr, wineErr)
+	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), python, raced, wine), errors.Join(err, raceErr, pythonErr, wineErr)
 }
 
 // longest are the packages with one suite per test, because all of them could exceed the timeout.
@@ -49,13 +47,13 @@ func fullRaceSuites(root fs.FS, flags []string) (suites []suite, err error) {
 	components, sources, err := racePackages(root)
 	sequential, findErr := findTests(root, "testkit.Sequential")
 	for _, dir := range endToEnd {
-		suites = append(suites, raceSuite(strings.TrimPrefix(dir, "./"), append(slices.Clone(flags), "-p=1"), []string{dir}))
+		suites = append(suites, raceSuite(strings.TrimPrefix(dir, "./"), append(slices.Clone(flags), "-p=1"), dir))
 	}
 	_, skipped := selections(sequential).split(append(components, componentNodeTests))
 	for _, p := range skipped {
-		suites = append(suites, raceSuite(p.dir, append(slices.Clone(flags), only(p.tests...)), []string{"./" + p.dir}))
+		suites = append(suites, raceSuite(p.dir, append(slices.Clone(flags), only(p.tests...)), "./"+p.dir))
 	}
-	suites = append(suites, raceSuite("sources", append(slices.Clone(flags), "-p=2", "-run=Conformance"), sources))
+	suites = append(suites, raceSuite("sources", append(slices.Clone(flags), "-p=2", "-run=Conformance"), sources...))
 	for i := range suites {
 		suites[i].env = append(suites[i].env, testkit.TierVariable+"="+string(testkit.Integration))
 	}

@@ -109,8 +109,8 @@ func TestUnitTierRerunsWhatChanged(t *testing.T) {
 
 func TestGateReusesNothing(t *testing.T) {
 	t.Parallel()
-	if newRunner("unit", true).cache != nil || newRunner("integration", false).cache != nil {
-		t.Error("the gate or the integration tier has a cache of suites")
+	if newRunner("unit", true).cache != nil || newRunner(smokeTier, true).cache != nil {
+		t.Error("the gate has a cache of suites")
 	}
 	if command := unitSuite("-shuffle=1", false, nil).command; !slices.Contains(command, "-shuffle=1") {
 		t.Errorf("the gate does not shuffle: %q", command)

@@ -17,6 +17,7 @@ type inputs struct {
 	binaries []string // main packages that the suite builds, with their dependencies
 	paths    []string // prefixes of further files
 	ui       bool     // the frontend, and the files that it refers to
+	e2e      bool     // with ui: the files that the browser tests refer to, instead of those of its unit tests
 }
 
 var (
@@ -101,7 +102,7 @@ func (t *snapshot) closureOf(in inputs) *closure {
 		c.addDependency(path.Clean(pattern))
 	}
 	if in.ui {
-		c.addUI()
+		c.addUI(in.e2e)
 	}
 	return c
 }
@@ -169,11 +170,15 @@ func (c *closure) addFile(name string) {
 }
 
 // addUI adds the frontend and the files that it imports, relative to a module, or reads, relative to its root.
-func (c *closure) addUI() {
+func (c *closure) addUI(e2e bool) {
 	const root = "frontend"
 	c.addPrefix(root + "/")
 	for name, text := range c.text {
-		if !strings.HasPrefix(name, root+"/src/") && !strings.HasPrefix(name, root+"/templates/") {
+		used := strings.HasPrefix(name, root+"/src/") || strings.HasPrefix(name, root+"/templates/")
+		if e2e {
+			used = strings.HasPrefix(name, root+"/e2e/") || used && !strings.Contains(name, ".test.")
+		}
+		if !used {
 			continue
 		}
 		for _, literal := range uiPath.FindAllString(text, -1) {

@@ -1,6 +1,6 @@
 // Command tiers runs one test tier and reports its result:
 //
-//	go run ./build/tiers unit|integration|chaos|bench [PATTERN]
+//	go run ./build/tiers unit|smoke|integration|chaos|bench [PATTERN]
 //
 // PATTERN is a regular expression that selects suites by name. The Makefile installs and builds
 // what a tier needs and then calls this command from the repository root. docs/testing.md describes the tiers.
@@ -81,25 +81,33 @@ func run(args []string) (passed bool, err error) {
 
 // newRunner returns the runner of a tier. In CI it reuses no results.
 func newRunner(tier testkit.Tier, ci bool) *runner {
+	tests := tier
+	if tier == smokeTier {
+		tests = testkit.Integration
+	}
 	r := &runner{
 		out:   os.Stdout,
-		env:   []string{testkit.TierVariable + "=" + string(tier)},
-		rerun: tier == testkit.Integration,
+		env:   []string{testkit.TierVariable + "=" + string(tests)},
+		rerun: tests == testkit.Integration,
 		// These tiers log their measurements.
 		verbose: tier == testkit.Chaos || tier == testkit.Bench,
+		spare:   hasSpareCPU,
 	}
-	switch tier {
+	cores := runtime.GOMAXPROCS(0)
+	switch tests {
 	case testkit.Bench: // one suite at a time
 	case testkit.Chaos: // most of its suites wait for timeouts and leases
-		r.parallel, r.spare = 3*runtime.GOMAXPROCS(0), hasSpareCPU
+		r.most = 3 * cores
+	case testkit.Integration:
+		r.parallel, r.most = max(2, cores), 3*cores
 	default:
-		r.parallel = 2 // one suite computes while another waits
+		r.parallel = 2 // the Go tests and those of the UI
 	}
 	if ci || os.Getenv(testkit.RequireVariable) == "1" {
 		r.require = true
 		r.env = append(r.env, testkit.RequireVariable+"=1")
 	}
-	if !ci && tier != testkit.Integration {
+	if !ci {
 		r.cache = newSuiteCache(".", tier, os.Environ())
 	}
 	return r

@@ -9,14 +9,12 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"signalbox.internal/build/testkit"
 )
 
-var errUsage = errors.New("usage: tiers unit|integration|chaos|bench [regular expression for the names of suites]")
-
-// onceVariable is 1 if make lint precedes the unit tier and the integration tier follows it, as in CI.
-const onceVariable = "SIGNALBOX_TEST_ONCE"
+var errUsage = errors.New("usage: tiers unit|smoke|integration|chaos|bench [regular expression for the names of suites]")
 
 // suite is a command that prints the events of `go test -json`.
 type suite struct {
@@ -29,7 +27,10 @@ type suite struct {
 	alone   func(pkg, test string) []string // the command that reruns one test
 	inputs  *inputs                         // what its result depends on; nil if it always runs
 
+	expected []string // the tests and subtests that must run
+
 	exclusive  bool // no other suite may run at the same time
+	elections  bool // it has elections or leases, so no other such suite may run at the same time
 	logsBounds bool // its tests only log a violated bound; see testkit.LogBoundsVariable
 }
 
@@ -44,15 +45,16 @@ var race = []string{
 }
 
 // slowest are started first, so that no core idles at the end.
-var slowest = []string{"./node/cli", "./node/tests", "./odb/sqldb", "./odb/replica", "./node/nodetest", drillPackage, componentNodeTests}
+var slowest = []string{"./node/cli", "./node/tests", "./odb/sqldb", replicaPackage, "./node/nodetest", drillPackage, componentNodeTests}
 
 // plan returns the suites of a tier. With goCache, the unit tier uses Go's test cache.
 func plan(tier testkit.Tier, seed string, goCache bool) ([]suite, error) {
 	shuffle := "-shuffle=" + seed
 	switch tier {
 	case testkit.Unit:
-		packages, err := unitPackages()
-		return []suite{unitSuite(shuffle, goCache, packages), vitest()}, err
+		return []suite{unitSuite(shuffle, goCache, append(slices.Clone(slowest), "./...")), vitest()}, nil
+	case smokeTier:
+		return smoke([]string{shuffle, "-timeout=15m"}), nil
 	case testkit.Integration:
 		return integration(os.DirFS("."), []string{shuffle, "-timeout=30m"})
 	case testkit.Chaos:
@@ -72,22 +74,6 @@ func unitSuite(shuffle string, goCache bool, packages []string) suite {
 		s.command = slices.DeleteFunc(s.command, func(arg string) bool { return arg == shuffle || arg == uncached })
 	}
 	return s
-}
-
-// unitPackages returns all packages, or under onceVariable those that only the unit tier tests in full.
-func unitPackages() ([]string, error) {
-	if os.Getenv(onceVariable) != "1" {
-		return append(slices.Clone(slowest), "./..."), nil
-	}
-	list := exec.Command("go", "list", "-find", "./...") //nolint:noctx // returns at once
-	list.Stderr = os.Stderr
-	out, err := list.Output()
-	if err != nil {
-		return nil, fmt.Errorf("list packages: %w", err)
-	}
-	packages, err := notRepeated(os.DirFS("."), strings.Fields(strings.ReplaceAll(string(out), "signalbox.internal", ".")))
-	packages = slices.DeleteFunc(packages, func(p string) bool { return p == "./build/rules" }) // make lint runs it
-	return slowestFirst(packages), err
 }
 
 // packagesAtOnce returns the flag that tests as many packages at once as there are cores, and
@@ -126,26 +112,48 @@ func goSuite(name string, flags []string, packages ...string) suite {
 	}
 }
 
-// only returns the flag that selects these top-level tests.
+// only returns the flag that selects these tests and subtests.
 func only(tests ...string) string { return "-run=" + exactly(tests) }
 
-// exactly returns a regular expression that matches only these names.
-func exactly(tests []string) string {
-	quoted := make([]string, len(tests))
-	for i, test := range tests {
-		quoted[i] = regexp.QuoteMeta(test)
+// exactly returns a pattern for -run or -skip that matches only these tests and subtests.
+func exactly(names []string) string {
+	var tests, alternatives []string
+	for _, name := range names {
+		quoted := regexp.QuoteMeta(name)
+		if name == topLevel(name) {
+			tests = append(tests, quoted)
+		} else {
+			alternatives = append(alternatives, "^"+strings.ReplaceAll(quoted, "/", "$/^")+"$")
+		}
 	}
-	return "^(" + strings.Join(quoted, "|") + ")$"
+	return strings.Join(append(alternatives, "^("+strings.Join(tests, "|")+")$"), "|")
 }
 
+// topLevel returns the test that a subtest belongs to.
+func topLevel(name string) string {
+	test, _, _ := strings.Cut(name, "/")
+	return test
+}
+
+// gccAbsent says why the race detector cannot be used, or returns "".
+var gccAbsent = sync.OnceValue(func() string { return absent("gcc") })
+
 // raceSuite runs tests under the race detector, or without it where there is no C compiler.
-func raceSuite(name string, flags, packages []string) suite {
-	if absent("gcc") != "" {
+func raceSuite(name string, flags []string, packages ...string) suite {
+	if gccAbsent() != "" {
 		return goSuite(name, flags, packages...)
 	}
 	s := goSuite(name+" (race detector)", slices.Concat(race, flags), packages...)
 	s.env = []string{"CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0"} // by default it waits a second per process
 	return s
+}
+
+// missingDetector returns a suite that reports that raceSuite cannot use the detector, or none if it can.
+func missingDetector() []suite {
+	if gccAbsent() == "" {
+		return nil
+	}
+	return []suite{{name: "race detector", missing: gccAbsent()}}
 }
 
 func vitest() suite {
@@ -155,13 +163,16 @@ func vitest() suite {
 	}
 }
 
-// browser drives the UI in Chromium; without areas, all of them.
+// browser drives the UI in Chromium, through these areas or groups of frontend/e2e/run.mjs.
 func browser(areas ...string) suite {
 	base := []string{"build/ui.sh", "e2e", "--short", "--json"}
 	s := suite{
 		name: "UI in Chromium", command: slices.Concat(base, areas), missing: absent("nodejs", "npm", "chromium", "iproute2"),
 		browser: true, alone: func(_, area string) []string { return append(slices.Clone(base), area) },
-		inputs: &inputs{paths: []string{"."}}, // it runs the node, the console, test servers and the manual's examples
+		inputs: &inputs{
+			ui: true, e2e: true, binaries: []string{"./node/cmd/signalbox", "./app/console"},
+			paths: []string{"build/ui.sh", "build/ownnet/", "build/testservers/"},
+		},
 	}
 	if s.missing == "" {
 		if out, err := exec.Command("build/ownnet/ownnet.sh", "true").CombinedOutput(); err != nil { //nolint:noctx // returns at once

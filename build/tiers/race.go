@@ -23,18 +23,15 @@ var (
 	synchronizedCode = regexp.MustCompile(`"(sync|sync/atomic|golang\.org/x/sync/\w+)"`)
 	// concurrentTest matches tests that start goroutines, themselves or through a server or test kit.
 	concurrentTest = regexp.MustCompile(startsGoroutines + `|httptest\.New\w*Server|"signalbox\.internal/(build/testservers|[\w/]+test)"`)
-	// raceAware matches files that are compiled only with the detector, or only without it.
-	raceAware = regexp.MustCompile(`(?m)^//go:build .*\brace\b`)
 )
 
 // traits are what the source files of a package do.
 type traits struct {
-	tested, source, raceAware                bool
+	tested, source                           bool
 	concurrent, synchronized, concurrentTest bool
 }
 
 func (t *traits) read(name string, text []byte) {
-	t.raceAware = t.raceAware || raceAware.Match(text)
 	if strings.HasSuffix(name, "_test.go") {
 		t.tested = true
 		t.source = t.source || bytes.Contains(text, []byte(`/connector/sourcetest"`))
@@ -97,15 +94,4 @@ func withoutDetector(root fs.FS, components, sources []string) (selections, erro
 		return isEndToEnd(p.dir) || slices.Contains(repeated, "./"+p.dir)
 	})
 	return append(sequential, slow...), errors.Join(err, slowErr)
-}
-
-// notRepeated returns those of the packages that the integration tier does not test in full. It
-// includes the components that have different files under the detector.
-func notRepeated(root fs.FS, packages []string) ([]string, error) {
-	components, sources, err := racePackages(root)
-	repeated := slices.Concat(components, sources)
-	all, readErr := readTraits(root)
-	return slices.DeleteFunc(packages, func(p string) bool {
-		return slices.Contains(repeated, p) && !all[path.Clean(p)].raceAware
-	}), errors.Join(err, readErr)
 }

@@ -58,16 +58,3 @@ func TestWithoutDetector(t *testing.T) {
 		t.Errorf("got %v, %v, want %v", got, err, want)
 	}
 }
-
-func TestNotRepeated(t *testing.T) {
-	t.Parallel()
-	const concurrent = "var done chan int"
-	got, err := notRepeated(tree(map[string]string{
-		"component/a.go": concurrent, "component/a_test.go": "",
-		"tagged/a.go": concurrent, "tagged/a_test.go": "", "tagged/b.go": "//go:build !race",
-		"pure/a_test.go": "",
-	}), []string{".", "./component", "./pure", "./tagged"})
-	if want := []string{".", "./pure", "./tagged"}; err != nil || !slices.Equal(got, want) {
-		t.Errorf("got %q, %v, want %q", got, err, want)
-	}
-}

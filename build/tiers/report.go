@@ -20,6 +20,7 @@ type report struct {
 	failed, flaky []entry
 	noisy         []entry // benchmarks that passed when they were repeated
 	rows          []row
+	results       results // of all suites, without reruns
 }
 
 func (r *report) pass(cached bool) {
@@ -40,8 +41,9 @@ func (r *report) skip(name, reason string) {
 	r.skipped[reason] = append(r.skipped[reason], name)
 }
 
-// print writes the output of flaky and failed tests, then the names, then the counts.
+// print writes the slowest tests, the output of flaky and failed tests, their names, and the counts.
 func (r *report) print(out io.Writer, tier string, took time.Duration) {
+	r.results.printSlowest(out, tier)
 	for _, e := range r.flaky {
 		fmt.Fprintf(out, "\n=== FLAKY %s, output of the first run:\n%s", e.name, e.output)
 	}

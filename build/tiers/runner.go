@@ -8,10 +8,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/build/testkit"
 )
@@ -26,10 +23,11 @@ type runner struct {
 	rerun    bool        // a failed test that allows it runs once more, alone
 	require  bool        // a suite that cannot run here is a failure
 	verbose  bool        // the output of all tests is printed after each suite
-	parallel int         // how many suites run at a time; 0 means 1
+	parallel int         // how many suites run at a time however busy the machine is; 0 means 1
+	most     int         // how many run at a time if spare allows it
 	cache    *suiteCache // nil if results are neither reused nor stored
 	report   report
-	// spare, if set, must report true before a suite starts beside others. It blocks while it measures.
+	// spare reports whether the machine has CPU time for another suite. It blocks while it measures.
 	spare func(context.Context) bool
 }
 
@@ -63,38 +61,21 @@ func (r *runner) run(ctx context.Context, tier string, suites []suite) bool {
 	return len(r.report.failed) == 0
 }
 
-// runAll starts the suites in order, and returns the outcome of each, or nil if it did not start.
+// runAll runs the suites, and returns the outcome of each, or nil if it did not start.
 func (r *runner) runAll(ctx context.Context, suites []suite) []*outcome {
 	outcomes, keys := r.reuse(suites)
-	var running errgroup.Group
-	var active atomic.Int32
-	limit := max(r.parallel, 1)
-	running.SetLimit(limit)
+	var jobs []*job
 	for i, s := range suites {
 		if s.missing != "" || outcomes[i] != nil {
 			continue
 		}
-		run := func() error {
-			defer active.Add(-1)
+		jobs = append(jobs, &job{suite: s, run: func() {
 			if ctx.Err() == nil {
 				outcomes[i] = r.runOne(ctx, s, keys[i])
 			}
-			return nil
-		}
-		for r.spare != nil && active.Load() > 0 && ctx.Err() == nil {
-			if r.spare(ctx) && int(active.Load()) < limit {
-				break
-			}
-		}
-		active.Add(1)
-		if s.exclusive {
-			_ = running.Wait()
-			_ = run()
-		} else {
-			running.Go(run)
-		}
+		}})
 	}
-	_ = running.Wait() // errors are in the outcomes
+	r.schedule(ctx, jobs)
 	return outcomes
 }
 
@@ -144,6 +125,7 @@ func (r *runner) printLogs(all results) {
 // evaluate adds a suite's results to the report, and reruns failed tests where that is allowed.
 func (r *runner) evaluate(ctx context.Context, s suite, o outcome) {
 	all, err := o.results, o.err
+	r.report.results = append(r.report.results, all...)
 	var failed results
 	explained := false
 	for _, one := range all {
@@ -164,6 +146,9 @@ func (r *runner) evaluate(ctx context.Context, s suite, o outcome) {
 		default:
 			r.report.pass(one.cached)
 		}
+	}
+	for _, test := range all.notRun(s.expected) {
+		r.report.fail(s.name+" "+test, "it did not run; if it was renamed or removed, correct build/tiers/smoke.go", "")
 	}
 	for _, one := range failed {
 		if s.alone != nil && r.report.violatedBound(one.name()) {
@@ -243,7 +228,7 @@ func (r *runner) execute(ctx context.Context, s suite, command []string) (result
 		all.failViolations()
 	}
 	if cmd.ProcessState != nil {
-		printTiming(r.out, s.name, time.Since(started), cmd.ProcessState, all)
+		printTiming(r.out, s.name, time.Since(started), cmd.ProcessState)
 	}
 	return all, err
 }

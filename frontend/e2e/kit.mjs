@@ -33,6 +33,13 @@ export const password = 'correct horse battery'
 export const patience = 60_000
 const sizes = [[1024, 768], [1440, 900]]
 
+/** Returns the body of a request, which must succeed. */
+export async function ok(request) {
+  const { status, body } = await request
+  assert.ok(status < 300, `${status} ${JSON.stringify(body)}`)
+  return body
+}
+
 export async function makeKit({ node, console: bin, ui, shots, short = false, theme = 'light', nodes = 3, audited = new Set(), say = (text) => process.stdout.write(text) }) {
   if (shots) mkdirSync(shots, { recursive: true })
   const rig = await makeRig({ node, console: bin, ui })

@@ -1,6 +1,6 @@
 // Drives the user interface in real browsers against real clusters.
 //
-//   node e2e/run.mjs NODE-BINARY CONSOLE-BINARY [--short] [--json] [--shots FOLDER] [AREA…]
+//   node e2e/run.mjs NODE-BINARY CONSOLE-BINARY [--short] [--json] [--shots FOLDER] [AREA|GROUP…]
 //
 // Every area is a file here that exports one function, which takes the kit (kit.mjs). Two
 // lanes run side by side, each with its own browser and cluster. An area must also pass
@@ -21,22 +21,25 @@ const bench = process.env.SIGNALBOX_TEST_TIER === 'bench'
 const lanes = [{
   theme: 'dark',
   clustered: ['screens', 'navigation', 'labels', 'manual', 'monitoring', 'services', 'npm', 'editor', 'openapi', 'files', 'queues', 'outcomes', 'integrations', 'hl7', 'keys', 'security', 'secondfactor', 'signout', 'clusters'],
-  standalone: ['incident', 'charts', 'guide', 'mapper', 'settings', 'setup', 'recovery', 'local', 'home', 'drift', ...(bench ? ['reviewbench'] : []), 'full'],
+  standalone: ['incident', 'charts', 'guide', 'demo', 'mapper', 'settings', 'setup', 'recovery', 'local', 'home', 'drift', ...(bench ? ['reviewbench'] : []), 'full'],
 }, {
   theme: 'light',
   clustered: ['definitions', 'objects', 'variables', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
   standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'soap', 'mcp', 'devices', 'blocks', 'workflows', 'todo', 'promotion', 'rollouts', 'rehearsal', 'released', 'away'],
 }]
-const known = lanes.flatMap((one) => [...one.clustered, ...one.standalone])
+/** build/tiers/integration.go runs each group as a suite, and lists their names. */
+const groups = new Map(lanes.flatMap((one) => [[`${one.theme}-clustered`, one.clustered], [`${one.theme}-standalone`, one.standalone]]))
+const known = [...groups.values()].flat()
 
 /** Areas that check that no edit is lost. build/tiers recognises the marker (testkit.NoRerunMarker). */
 const integrity = ['safety', 'jobs', 'recovery']
 const noRerun = 'data integrity test: a failure is never rerun\n'
 
-const { values: { short, json, shots }, positionals: [node, console, ...chosen] } = parseArgs({
+const { values: { short, json, shots }, positionals: [node, console, ...names] } = parseArgs({
   allowPositionals: true, options: { short: { type: 'boolean' }, json: { type: 'boolean' }, shots: { type: 'string' } },
 })
 assert.ok(node && console, 'the binaries of the node and of the console are needed')
+const chosen = names.flatMap((name) => groups.get(name) ?? [name])
 for (const one of chosen) assert.ok(known.includes(one), `there is no area ${one}; there are ${known.join(', ')}`)
 
 const seconds = (since) => Math.round((performance.now() - since) / 1000)
