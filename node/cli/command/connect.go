@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -68,12 +69,18 @@ func (a *App) targetWithWarning() (Target, error) {
 // warnOfIgnoredToken warns once if a data directory's token has replaced SIGNALBOX_TOKEN, whose role may be lower.
 func (a *App) warnOfIgnoredToken(t Target) {
 	token := a.Getenv("SIGNALBOX_TOKEN")
-	if token == "" || token == t.Token || a.Flags.Token != "" {
+	if token == "" || token == t.Token || a.Flags.Token != "" || isAdminTokenOf(t.dir, token) {
 		return
 	}
 	a.ignoredToken.Do(func() {
 		a.Warn("SIGNALBOX_TOKEN is ignored, and the data directory's token has the admin role; to use yours, set --url or pass it with --token")
 	})
+}
+
+// isAdminTokenOf reports whether a token is the first administrator's, which up prints. In a
+// directory with several nodes, only the first one stores it.
+func isAdminTokenOf(dir, token string) bool {
+	return slices.ContainsFunc(OpenBox(dir).Folders, func(node string) bool { return datadir.Token(node, datadir.AdminToken) == token })
 }
 
 // ClientOf makes a client of a target.
@@ -100,6 +107,8 @@ type Target struct {
 	URLs  []string
 	Token string
 	CA    string // path of a PEM file; empty: the system's certificates
+
+	dir string // the data directory that flags or environment name, if any
 }
 
 // Target finds the cluster that flags and environment name, as Connect does.
@@ -148,9 +157,16 @@ type runFile struct {
 	CA      string `json:"ca"`
 }
 
-// boxTarget finds a running node of a folder: of a node's own, or of one with
-// several, where the first that answers is taken.
+// boxTarget returns the target of a data directory.
 func (a *App) boxTarget(dir string) (Target, error) {
+	t, err := a.runningNode(dir)
+	t.dir = dir
+	return t, err
+}
+
+// runningNode finds a running node of a folder: of a node's own, or of one with
+// several, where the first that answers is taken.
+func (a *App) runningNode(dir string) (Target, error) {
 	var running []string
 	for _, one := range OpenBox(dir).Folders {
 		if _, err := os.Stat(filepath.Join(one, datadir.Info)); err == nil {

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -102,6 +103,40 @@ func TestIgnoredTokenCausesOneWarning(t *testing.T) {
 		}
 		if strings.Count(stderr.String(), "SIGNALBOX_TOKEN is ignored") != tc.warnings {
 			t.Errorf("%s: got %q; want %d warnings", name, &stderr, tc.warnings)
+		}
+	}
+}
+
+func TestOwnAdminTokenCausesNoWarning(t *testing.T) {
+	// The second node runs, and the first one stores the token.
+	cluster := t.TempDir()
+	first, second := filepath.Join(cluster, NodePrefix+"1"), filepath.Join(cluster, NodePrefix+"2")
+	single := box(t, "https://one:1")
+	err := errors.Join(os.Rename(box(t, "https://two:2"), second), os.MkdirAll(filepath.Join(first, "keys"), 0o700))
+	for _, dir := range []string{single, first, second} {
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, "node.toml"), nil, 0o600))
+	}
+	for _, dir := range []string{single, first} {
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, "keys", "admin.token"), []byte("admin\n"), 0o600))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, tc := range map[string]struct {
+		dir, token string
+		warns      bool
+	}{
+		"one node":      {single, "admin", false},
+		"several nodes": {cluster, "admin", false},
+		"another token": {cluster, "viewer", true},
+	} {
+		var stderr bytes.Buffer
+		env := map[string]string{"SIGNALBOX_TOKEN": tc.token}
+		a := NewApp(Env{Stdout: &bytes.Buffer{}, Stderr: &stderr, LookupEnv: func(key string) (string, bool) { return env[key], env[key] != "" }})
+		a.Flags.Dir = tc.dir
+		got, err := a.targetWithWarning()
+		if warned := stderr.Len() > 0; err != nil || got.Token != "local" || warned != tc.warns {
+			t.Errorf("%s: got the token %q, %v and the output %q; want local, and a warning: %t", name, got.Token, err, &stderr, tc.warns)
 		}
 	}
 }
