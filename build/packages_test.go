@@ -149,6 +149,15 @@ func TestUnitIsPackaged(t *testing.T) {
 	}
 }
 
+// The changelog's first section is that of the version that is built.
+func TestChangelogStartsWithTheVersion(t *testing.T) {
+	t.Parallel()
+	got := regexp.MustCompile(`(?m)^## .*`).FindString(read(t, "CHANGELOG.md"))
+	if want := "## " + strings.TrimSpace(read(t, "build/VERSION")); got != want {
+		t.Errorf("the first section of CHANGELOG.md is %q, want %q", got, want)
+	}
+}
+
 // Every script can be read by the shell that runs it, and may be run.
 func TestScripts(t *testing.T) {
 	t.Parallel()

@@ -20,7 +20,7 @@ cd "$(dirname "$0")/../frontend"
 # fresh says whether the last build has all that the pages are made of.
 fresh() {
 	[ -f dist/index.html ] && [ -z "$(find src public index.html package-lock.json tsconfig.json vite.config.ts \
-		../LICENSE ../NOTICE ../docs ../node/sdk/typescript ../node/cli/skeleton -newer dist/index.html)" ]
+		../LICENSE ../NOTICE ../CHANGELOG.md ../docs ../node/sdk/typescript ../node/cli/skeleton -newer dist/index.html)" ]
 }
 
 if [ "${1:-}" = fresh ]; then

@@ -3,11 +3,11 @@
 # commit's hash. dpkg and rpm sort it by the base, then by the number. Tags play no part, because
 # a clone may have none.
 #
-#   1.0.0+258.g0123abc         a commit
-#   1.0.0+258.g0123abc.dirty   with uncommitted changes
-#   1.0.0                      sources without their Git history
+#   1.1.0+258.g0123abc         a commit
+#   1.1.0+258.g0123abc.dirty   with uncommitted changes
+#   1.1.0                      sources without their Git history
 #
-# "build/version.sh windows" prints four numbers instead: 1.0.0.258.
+# "build/version.sh windows" prints four numbers instead: 1.1.0.258.
 set -eu
 cd "$(dirname "$0")/.."
 

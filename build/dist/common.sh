@@ -38,6 +38,7 @@ pack() {
 # documents writes into folder $1 what Linux packages of $2 say about themselves.
 documents() {
 	gzip -9n <"$1/THIRD-PARTY-LICENSES.txt" >"$1/THIRD-PARTY-LICENSES.txt.gz"
+	gzip -9n <CHANGELOG.md >"$1/NEWS.gz" # Debian's name for release notes
 	gzip -9n >"$1/changelog.gz" <<-END
 		$2 ($version) stable; urgency=medium
 

@@ -28,7 +28,7 @@ desktop_modules() {
 desktop_folder() {
 	cp "$stage/signalbox-${1#signalbox-desktop-}/$3" "$stage/$1/"
 	inventory licences -ui frontend "$stage/$1/$2" "$stage/$1/$3" >"$stage/$1/THIRD-PARTY-LICENSES.txt"
-	cp README.md LICENSE NOTICE "$stage/$1/"
+	cp README.md CHANGELOG.md LICENSE NOTICE "$stage/$1/"
 }
 
 # desktop_linux builds with cgo, on Linux on amd64 only.

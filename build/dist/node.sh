@@ -59,7 +59,7 @@ node_folder() {
 	mkdir -p "$stage/$name"
 	compile "$1" "$2" "$node_command" "$stage/$name/$binary" -tags ui -ldflags "-s -w -X $node_version_variable=$version -X $signing_key_variable=$public_key"
 	inventory licences -ui frontend "$stage/$name/$binary" >"$stage/$name/THIRD-PARTY-LICENSES.txt"
-	cp README.md LICENSE NOTICE "$stage/$name/"
+	cp README.md CHANGELOG.md LICENSE NOTICE "$stage/$name/"
 	[ "$1" != linux ] || cp -R build/systemd "$stage/$name/"
 }
 

@@ -33,6 +33,7 @@ contents:
   - {src: build/icons/signalbox-128.png, dst: /usr/share/icons/hicolor/128x128/apps/signalbox-desktop.png, file_info: {mode: 0644}}
   - {src: build/icons/signalbox-256.png, dst: /usr/share/icons/hicolor/256x256/apps/signalbox-desktop.png, file_info: {mode: 0644}}
   - {src: build/icons/signalbox-512.png, dst: /usr/share/icons/hicolor/512x512/apps/signalbox-desktop.png, file_info: {mode: 0644}}
+  - {src: "${STAGE}/NEWS.gz", dst: /usr/share/doc/signalbox-desktop/NEWS.gz, expand: true, file_info: {mode: 0644}}
   - {src: "${STAGE}/THIRD-PARTY-LICENSES.txt.gz", dst: /usr/share/doc/signalbox-desktop/THIRD-PARTY-LICENSES.txt.gz, expand: true, file_info: {mode: 0644}}
 
   - {src: build/linux/copyright, dst: /usr/share/doc/signalbox-desktop/copyright, packager: deb, file_info: {mode: 0644}}

@@ -32,6 +32,7 @@ contents:
   - {src: "${STAGE}/signalbox.bash", dst: /usr/share/bash-completion/completions/signalbox, expand: true, file_info: {mode: 0644}}
   - {src: "${STAGE}/signalbox.fish", dst: /usr/share/fish/vendor_completions.d/signalbox.fish, expand: true, file_info: {mode: 0644}}
   - {src: build/systemd/INSTALL.txt, dst: /usr/share/doc/signalbox/INSTALL.txt, file_info: {mode: 0644}}
+  - {src: "${STAGE}/NEWS.gz", dst: /usr/share/doc/signalbox/NEWS.gz, expand: true, file_info: {mode: 0644}}
   - {src: "${STAGE}/THIRD-PARTY-LICENSES.txt.gz", dst: /usr/share/doc/signalbox/THIRD-PARTY-LICENSES.txt.gz, expand: true, file_info: {mode: 0644}}
 
   - {src: "${STAGE}/signalbox.zsh", dst: /usr/share/zsh/vendor-completions/_signalbox, packager: deb, expand: true, file_info: {mode: 0644}}

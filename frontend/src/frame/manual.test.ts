@@ -40,6 +40,11 @@ it('every link between pages has a target', () => {
   expect(html.get('operations/desktop')).toMatch(/<img src="[^"]*home\.png"/)
 })
 
+it('the upgrade page leads to the changelog, which leads back', () => {
+  expect(html.get('operations/upgrade')).toContain(`<a href="${manualHref('CHANGELOG')}">`)
+  expect(html.get('CHANGELOG')).toContain(`<a href="${manualHref('operations/upgrade')}">`)
+})
+
 it('links stay inside the cluster, and raw HTML is shown as text', () => {
   const out = render('[a](logs.md#metrics) <b>b</b> [c](../../LICENSE)', 'docs/operations/health.md', 'x')
   expect(out).toBe('<p><a href="#/c/x/manual/operations/logs?at=metrics">a</a> &#60;b&#62;b&#60;/b&#62; <span title="LICENSE">c</span></p>\n')

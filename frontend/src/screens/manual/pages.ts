@@ -1,10 +1,10 @@
-// The bundled manual: docs and the SDK reference. Each page is loaded when it is opened.
+// The bundled manual: docs, the changelog and the SDK reference. Each page is loaded when it is opened.
 import Slugger from 'github-slugger'
 import { Marked, type Token } from 'marked'
 import { manualHref } from '../../shared/router/manual'
 
 const root = '../../../../'
-const sources = import.meta.glob<string>(['../../../../docs/**/*.md', '../../../../node/sdk/typescript/README.md'], { query: '?raw', import: 'default' })
+const sources = import.meta.glob<string>(['../../../../docs/**/*.md', '../../../../CHANGELOG.md', '../../../../node/sdk/typescript/README.md'], { query: '?raw', import: 'default' })
 const images = import.meta.glob<string>('../../../../docs/images/*', { query: '?url', import: 'default', eager: true })
 
 /** The page name of a path in the repository, such as `operations/logs`. */
