@@ -63,7 +63,7 @@ func resumeRuns(t *testing.T, n *nodetest.Node) {
 	for workflow, ids := range map[string][]string{"flow.order": {"w1", "w2", "p1", "u1"}, "flowpy.order": {"y1"}} {
 		for _, id := range ids {
 			awaitRun(t, n, workflow, id, "paused")
-			actOnRun(t, n, api.RunResume, workflow, id, api.WorkflowAction{})
+			actOnRun(t, n, api.RunResume, workflow, id, api.WorkflowAction{ConfirmSteps: new(false)})
 		}
 	}
 }

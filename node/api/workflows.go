@@ -168,9 +168,12 @@ type WorkflowAction struct {
 	Result   json.RawMessage  `json:"result,omitempty" jsonschema:"settle: the step happened, with this result"`
 	Fail     string           `json:"fail,omitempty" jsonschema:"settle: the step did not happen, and is rejected with this reason"`
 	Reason   string           `json:"reason,omitempty" jsonschema:"cancel and close: why"`
-	Confirm  bool             `json:"confirm,omitempty" jsonschema:"resume: park before each next step, because it may have happened since the backup"`
 	Until    time.Time        `json:"until,omitzero" jsonschema:"extend: the new end of the sleep or wait"`
 	To       string           `json:"to,omitempty" jsonschema:"migrate: the workflow's new name"`
+
+	ConfirmSteps *bool `json:"confirm,omitempty" jsonschema:"resume: park before each next step, because it may have happened since the backup; true by default"`
+	// Deprecated: Confirmation is the default. Set ConfirmSteps to false to turn it off.
+	Confirm bool `json:"-"`
 }
 
 // WorkflowOutcome is the result of an action on one run.

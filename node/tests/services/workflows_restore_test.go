@@ -5,9 +5,12 @@ import (
 	"path/filepath"
 	"testing"
 
+	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	workflowwire "signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -25,7 +28,8 @@ func TestRestoredRunAsksAboutItsChild(t *testing.T) {
 	_, err = db.PauseWorkflowRuns(ctx) // as a restore does
 	r.text(nil, errors.Join(err, db.Close()))
 
-	r.act(api.RunResume, "parent", api.WorkflowAction{Confirm: true})
+	withoutConfirm := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "flow", ID: "parent"}}}
+	r.text(client.Call(ctx, r.API, workflowwire.ResumeWorkflowRuns, wire.Body[api.WorkflowAction]{Body: withoutConfirm}))
 	r.approve("parent")
 	kittest.WantText(t, r.text(r.await("parent", api.ParkedUnknown), nil), "workflow.restored")
 	kittest.WantNoText(t, r.text(r.API.WorkflowRuns(ctx, api.WorkflowQuery{})), `"id":"child"`)
