@@ -23,7 +23,7 @@ type Rollout struct {
 	Targets        []RolloutTarget `json:"targets"`
 
 	AllowUnverified bool `json:"allow_unverified,omitempty" jsonschema:"continue after a cluster whose calls were not verified"`
-	Rehearse        bool `json:"rehearse,omitempty" jsonschema:"rehearse before each cluster is changed, and stop at a difference that the user has not accepted"`
+	Rehearse        bool `json:"rehearse,omitempty" jsonschema:"rehearse before each cluster is changed, and stop at a difference or partial result that the user has not accepted"`
 	Aborted         bool `json:"aborted,omitempty" jsonschema:"the user has skipped the remaining clusters after a rehearsal"`
 }
 

@@ -42,7 +42,7 @@ func (m *month) rehearsePromotions() {
 	m.deployIntegration("catalog", "adt")
 	m.test.run("export", "--project", m.project)
 	for _, s := range m.sites {
-		err := s.command(s.fleet.Boxes[0], "apply", "--project", m.project, "--merge", "--rehearse")
+		err := s.command(s.fleet.Boxes[0], "apply", "--project", m.project, "--merge", "--rehearse", "--reads")
 		for _, want := range []string{"changed catalog > table", "changed adt > lab", "changed dosing", "nothing was changed"} {
 			if err == nil || !strings.Contains(err.Error(), want) {
 				m.t.Fatalf("%s: the promotion of the mistakes returned %v, want %q", s.name, err, want)
@@ -57,7 +57,7 @@ func (m *month) rehearsePromotions() {
 	m.deployIntegration("catalog", "adt")
 	m.release()
 	for _, s := range m.sites {
-		m.promote(s, "--rehearse")
+		m.promote(s, "--rehearse", "--reads", "--accept-partial")
 		s.workday()
 	}
 }

@@ -17,6 +17,8 @@ type applyFlags struct {
 	force     bool
 	verifyFor time.Duration
 	accept    string
+
+	acceptPartial bool
 }
 
 // appliedOutput is the JSON output of apply without --merge.
@@ -34,6 +36,9 @@ func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given 
 	}
 	if f.accept != "" && (f.verifyFor == 0 || f.accept != api.NotVerified && f.accept != api.VerificationFailed) {
 		return command.Usagef("--accept requires --verify-for, and must be not_verified or failed")
+	}
+	if f.acceptPartial && !f.rehearse {
+		return command.Usagef("--accept-partial requires --rehearse")
 	}
 	in, err := f.read(a, given)
 	if err != nil {
@@ -74,7 +79,7 @@ func (a *app) applyMerge(ctx context.Context, c *client.Client, f *applyFlags, i
 	var rehearsed mergeOutput
 	if f.rehearse {
 		var err error
-		if rehearsed, err = a.passRehearsal(ctx, c, &f.fileFlags, in, request); err != nil {
+		if rehearsed, err = a.passRehearsal(ctx, c, f, in, request); err != nil {
 			return err
 		}
 		request.Digest, request.Revision = rehearsed.Digest, rehearsed.Revision

@@ -21,6 +21,7 @@ type fileFlags struct {
 	answers   api.MergeAnswers
 
 	rehearse     bool
+	reads        bool
 	withoutReads bool
 }
 
@@ -32,7 +33,9 @@ func (f *fileFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.merge, "merge", false, "with --project, copy only what changed in the project, and retain the cluster's own changes")
 	cmd.Flags().BoolVar(&f.untracked, "untracked", false, "with --merge, ignore earlier promotions and do not record this one, as for copying a hotfix back")
 	cmd.Flags().BoolVar(&f.rehearse, "rehearse", false, "with --merge, compare the current and the proposed version on the cluster's retained samples, without effects")
-	cmd.Flags().BoolVar(&f.withoutReads, "without-reads", false, "with --rehearse, send no query or request; samples that need one are not rehearsed")
+	cmd.Flags().BoolVar(&f.reads, "reads", false, "with --rehearse, send the code's queries and GET requests to the real partners; otherwise samples that need one are not rehearsed")
+	cmd.Flags().BoolVar(&f.withoutReads, "without-reads", false, "with --rehearse, send no query or request, which is the default")
+	cmd.MarkFlagsMutuallyExclusive("reads", "without-reads")
 	addAnswerFlags(cmd, &f.answers, "the project's")
 }
 
@@ -50,8 +53,8 @@ func (f *fileFlags) read(a *app, given []string) (input, error) {
 	if f.rehearse && !f.merge {
 		return input{}, command.Usagef("--rehearse requires --project and --merge")
 	}
-	if f.withoutReads && !f.rehearse {
-		return input{}, command.Usagef("--without-reads requires --rehearse")
+	if (f.reads || f.withoutReads) && !f.rehearse {
+		return input{}, command.Usagef("--reads and --without-reads require --rehearse")
 	}
 	paths := append(append([]string{}, f.files...), given...)
 	if f.project != "" {
@@ -154,6 +157,7 @@ func newApply(a *app) *cobra.Command {
 		}),
 	}
 	flags.add(cmd)
+	cmd.Flags().BoolVar(&flags.acceptPartial, "accept-partial", false, "with --rehearse, apply although a part of the change was not compared, such as the code after a first write")
 	cmd.Flags().DurationVar(&flags.verifyFor, "verify-for", 0, "count the affected calls, workflow runs and records for this long, and exit with code 1 unless they passed")
 	cmd.Flags().StringVar(&flags.accept, "accept", "", "with --verify-for, accept the result not_verified, or also failed, so that it blocks no later promotion")
 	cmd.Flags().StringVarP(&flags.reason, "reason", "m", "", "reason to record in the history")

@@ -18,12 +18,14 @@ const rehearseLong = `
 
 With --rehearse, the cluster also runs its retained samples through the current
 and the proposed version, without writes, and reports the differences. This
-requires the developer role and the permission to read message content.`
+requires the developer role and the permission to read message content. Nothing
+is sent to partners, unless --reads allows queries and GET requests.`
 
 const applyRehearsedLong = `
-The change is then applied only if the rehearsal is complete, has at least one
-sample, and found every sample equal. Otherwise nothing is changed and the exit
-code is 1. A plan without changes is not rehearsed.`
+The change is then applied only if the verdict is equal. Otherwise nothing is
+changed and the exit code is 1. --accept-partial also accepts the verdict
+partial, if every sample is equal as far as it was compared. A plan without
+changes is not rehearsed.`
 
 const (
 	maxPollInterval  = 500 * time.Millisecond
@@ -44,7 +46,7 @@ func (a *app) planAndRehearse(ctx context.Context, c *client.Client, f *fileFlag
 		return out, err
 	}
 	request.Digest, request.Revision = out.Digest, out.Revision
-	start := wire.Body[rehearsals.Request]{Body: rehearsals.Request{Merge: &request, WithoutReads: f.withoutReads}}
+	start := wire.Body[rehearsals.Request]{Body: rehearsals.Request{Merge: &request, WithoutReads: new(!f.reads)}}
 	r, err := client.Call(ctx, c, rehearsals.StartRehearsal, start)
 	if command.ExitCode(err) == command.ExitNotFound {
 		return out, command.Failf(command.ExitFailed, "this cluster's release does not support --rehearse; nothing was changed").
@@ -96,8 +98,8 @@ func (a *app) cancelRehearsal(ctx context.Context, c *client.Client, id rehearsa
 }
 
 // passRehearsal returns a rehearsed plan that may be applied. It shows any other, and returns the command's error.
-func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *fileFlags, in input, request api.MergeRequest) (mergeOutput, error) {
-	plan, err := a.planAndRehearse(ctx, c, f, request)
+func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *applyFlags, in input, request api.MergeRequest) (mergeOutput, error) {
+	plan, err := a.planAndRehearse(ctx, c, &f.fileFlags, request)
 	if err != nil {
 		return plan, a.mergeFailed(in, "apply", err)
 	}
@@ -107,7 +109,7 @@ func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *fileFlags,
 	case plan.Rehearsal == nil: // there are no changes, as when a pipeline is repeated
 		return plan, nil
 	}
-	cause, advice := obstacle(plan.Rehearsal.Summary)
+	cause, advice := obstacle(plan.Rehearsal.Summary, f.acceptPartial)
 	if cause == "" {
 		return plan, nil
 	}
@@ -118,8 +120,11 @@ func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *fileFlags,
 }
 
 // obstacle returns why a rehearsal does not allow applying its plan, and what to try. cause is empty if it does.
-func obstacle(r rehearsals.Summary) (cause, advice string) {
-	const resolveOmissions = "resolve the reasons listed as not rehearsed, or apply without --rehearse"
+func obstacle(r rehearsals.Summary, acceptPartial bool) (cause, advice string) {
+	resolveOmissions := "resolve the reasons listed as not rehearsed, or apply without --rehearse"
+	if r.WithoutReads {
+		resolveOmissions += "; if the code needs reads, add --reads"
+	}
 	switch {
 	case r.Verdict == rehearsals.VerdictDifferent:
 		return fmt.Sprintf("the rehearsal found differences in %s", screen.Plural(r.Different+r.Rejected, "sample")),
@@ -130,6 +135,8 @@ func obstacle(r rehearsals.Summary) (cause, advice string) {
 		return "no sample was rehearsed", resolveOmissions
 	case r.Equal != r.Total:
 		return fmt.Sprintf("the rehearsal compared only %d of %d samples", r.Equal, r.Total), resolveOmissions
+	case r.Verdict == rehearsals.VerdictPartial && !acceptPartial:
+		return "the rehearsal compared only a part of the change", "review the rest in the plan, then add --accept-partial"
 	}
 	return "", ""
 }

@@ -76,7 +76,9 @@ func definitionChange(yaml string) rehearsals.Request {
 	return rehearsals.Request{Merge: &api.MergeRequest{Source: api.ProjectSource{ID: "git"}, Documents: documents, Local: []string{"change.yaml"}}}
 }
 
+// startRehearsal starts a rehearsal with reads.
 func startRehearsal(t *testing.T, c *client.Client, in rehearsals.Request) (rehearsals.Rehearsal, error) {
+	in.WithoutReads = new(false)
 	return client.Call(t.Context(), c, rehearsals.StartRehearsal, wire.Body[rehearsals.Request]{Body: in})
 }
 

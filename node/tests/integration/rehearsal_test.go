@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/rehearsals"
 	"signalbox.internal/odb"
 )
@@ -33,11 +34,10 @@ func TestRehearsalOnThreeNodes(t *testing.T) {
 		s.equal("on another node", kittest.JSON(s.t, showRehearsal(s.t, nodes[2].API, r.ID).Summary), kittest.JSON(s.t, r.Summary))
 		s.equal("the digest", r.Digest, kittest.Must(s.API.PlanMerge(s.t.Context(), *harmless.Merge))(s.t).Digest)
 	})
-	s.sub("without reads", func(s *site) {
+	s.sub("no reads by default", func(s *site) {
 		partner.take()
-		in := harmless
-		in.WithoutReads = true
-		s.wantRehearsal(s.rehearse(in), rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 6}, rehearsals.ReasonReadsOff)
+		started := kittest.Must(client.Call(s.t.Context(), s.API, rehearsals.StartRehearsal, wire.Body[rehearsals.Request]{Body: harmless}))(s.t)
+		s.wantRehearsal(awaitRehearsal(s.t, s.API, started.ID), rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 6}, rehearsals.ReasonReadsOff)
 		s.equal("the requests", partner.take(), map[string]int{})
 	})
 	s.sub("cancel on another node", func(s *site) {

@@ -13,7 +13,7 @@ type Request struct {
 	Merge        *api.MergeRequest         `json:"merge,omitempty" jsonschema:"a promotion, as for POST /merge/plan"`
 	Integration  *integrations.SaveRequest `json:"integration,omitempty" jsonschema:"an integration, as for saving it"`
 	Packages     []api.Package             `json:"packages,omitempty" jsonschema:"code that replaces the packages with the same names"`
-	WithoutReads bool                      `json:"without_reads,omitempty" jsonschema:"send no query or request; a sample that needs one is not rehearsed"`
+	WithoutReads *bool                     `json:"without_reads,omitempty" jsonschema:"true by default: send no query or request, and do not rehearse a sample that needs one; false sends reads to the partners"`
 }
 
 // The states of a [Rehearsal].

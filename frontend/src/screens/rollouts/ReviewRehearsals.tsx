@@ -5,7 +5,7 @@ import type { Rehearsal } from '../../api/types'
 import { listed } from '../../shared/changes/RollBack'
 import { RehearsalBox } from '../../shared/rehearsal/RehearsalBox'
 import { useRehearsal } from '../../shared/rehearsal/useRehearsal'
-import { hasDifferences } from '../../shared/rehearsal/verdict'
+import { hasDifferences, isPartial } from '../../shared/rehearsal/verdict'
 import { Panel } from '../../shared/ui/Panel'
 import { t } from '../../text'
 import type { Decision } from './rehearsalGate'
@@ -16,6 +16,8 @@ interface Reviewed extends Decision {
   running: boolean
   /** There are differences that the user has not confirmed. */
   open: boolean
+  /** The result is partial, and the user has not confirmed it. */
+  partial: boolean
 }
 
 type Report = (cluster: string, now: Reviewed) => void
@@ -30,14 +32,15 @@ const changesCluster = ({ plan }: Planned): boolean => plan.request !== undefine
 
 /** What the user should know next to the confirming button. */
 export function rehearsalNote(chosen: Planned[], decisions: ReadonlyMap<string, Reviewed>, stops: boolean): string | undefined {
-  const names = (flag: 'open' | 'running') => listed(chosen.filter((one) => changesCluster(one) && decisions.get(one.id)?.[flag]).map((one) => one.name))
+  const names = (flag: 'open' | 'partial' | 'running') => listed(chosen.filter((one) => changesCluster(one) && decisions.get(one.id)?.[flag]).map((one) => one.name))
   if (names('open')) return t(stops ? 'rehearsal.review.stops' : 'rehearsal.review.differs', { names: names('open') })
+  if (stops && names('partial')) return t('rehearsal.review.partial', { names: names('partial') })
   return names('running') ? t('rehearsal.review.running', { names: names('running') }) : undefined
 }
 
 interface Props extends Pick<ReviewProps, 'clusters'> {
   plans: Plans
-  /** The promotion stops at differences that are not confirmed. */
+  /** The promotion stops at differences and partial results that are not confirmed. */
   stops: boolean
   onChange: Report
 }
@@ -69,13 +72,21 @@ function ClusterRehearsal({ entry, collapsible, clusters, plans, stops, onChange
   const rehearsing = useRehearsal(cluster, useMemo(() => merge && { merge }, [merge]))
   const { phase, result, withoutReads } = rehearsing
   const [checked, setChecked] = useState<Rehearsal>()
-  const differing = phase === 'finished' && result && hasDifferences(result) ? result : undefined
-  const confirmed = checked === differing ? checked : undefined
-  useEffect(() => onChange(id, { withoutReads, confirmed, running: phase === 'running', open: differing !== confirmed }), [onChange, id, withoutReads, confirmed, differing, phase])
+  const finished = phase === 'finished' ? result : undefined
+  const differs = finished !== undefined && hasDifferences(finished)
+  const partial = finished !== undefined && isPartial(finished)
+  const confirmed = checked === finished ? checked : undefined
+  useEffect(
+    () => onChange(id, { withoutReads, confirmed, running: phase === 'running', open: differs && !confirmed, partial: partial && !confirmed }),
+    [onChange, id, withoutReads, confirmed, differs, partial, phase],
+  )
   return (
     <RehearsalBox cluster={cluster} of={rehearsing} title={entry.name} collapsible={collapsible} waiting={t(entry.busy ? 'review.planning' : 'rehearsal.review.blocked')} onRestart={() => plans.answer([id], (now) => now)}>
-      {differing && stops && (
-        <Checkbox label={t('rehearsal.review.confirm')} description={t('rehearsal.review.confirm.help')} checked={confirmed !== undefined} onChange={(event) => setChecked(event.currentTarget.checked ? differing : undefined)} />
+      {(differs || partial) && stops && (
+        <Checkbox
+          label={t(differs ? 'rehearsal.review.confirm' : 'rehearsal.review.acceptPartial')} description={differs && t('rehearsal.review.confirm.help')}
+          checked={confirmed !== undefined} onChange={(event) => setChecked(event.currentTarget.checked ? finished : undefined)}
+        />
       )}
     </RehearsalBox>
   )

@@ -6,7 +6,7 @@ import * as api from '../../api/operations'
 import type { Cluster, Rollout, RolloutTarget, Summary } from '../../api/types'
 import { listed } from '../../shared/changes/RollBack'
 import { Report } from '../../shared/rehearsal/Report'
-import { countsText, hasDifferences, verdictOf } from '../../shared/rehearsal/verdict'
+import { countsText, hasDifferences, isPartial, verdictOf } from '../../shared/rehearsal/verdict'
 import { notifyFailure } from '../../shared/ui/notice'
 import { Loading } from '../../shared/ui/states'
 import { StatusBadge } from '../../shared/ui/Status'
@@ -37,14 +37,16 @@ export function StoppedByRehearsal({ rollout, clusters }: { rollout: Rollout; cl
   const stopped = rollout.targets.filter((one) => one.state === 'stopped')
   if (stopped.length === 0) return null
   const different = stopped.filter((one) => one.rehearsal && hasDifferences(one.rehearsal))
-  const others = stopped.filter((one) => !different.includes(one))
+  const partial = stopped.filter((one) => one.rehearsal && isPartial(one.rehearsal))
+  const others = stopped.filter((one) => !different.includes(one) && !partial.includes(one))
   const names = (some: RolloutTarget[]) => ({ names: listed(some.map((one) => one.name)) })
   const resumable = canResume(rollout.id)
   return (
     <>
       <div className="box bad row wrap" role="alert">
         <span className="grow">
-          {different.length > 0 && t('rehearsal.gate.different', names(different))} {others.length > 0 && t('rehearsal.gate.failed', names(others))} {!resumable && t('rehearsal.gate.review')}
+          {different.length > 0 && t('rehearsal.gate.different', names(different))} {partial.length > 0 && t('rehearsal.gate.partial', names(partial))}{' '}
+          {others.length > 0 && t('rehearsal.gate.failed', names(others))} {!resumable && t('rehearsal.gate.review')}
         </span>
         <Button variant="default" loading={abort.isPending} onClick={() => abort.mutate()}>{t('rehearsal.gate.abort')}</Button>
         {resumable && <Button variant="default" disabled={abort.isPending} onClick={() => acceptRehearsals(rollout, queries)}>{t('rehearsal.gate.accept')}</Button>}

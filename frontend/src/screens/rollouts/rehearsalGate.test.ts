@@ -6,6 +6,7 @@ import { rehearsalGate } from './rehearsalGate'
 import { runWaves, type Step } from './waves'
 
 const equal: Rehearsal = { id: 'r1', state: 'finished', verdict: 'equal', started_by: 'ann', started: '', revision: 4, total: 2, equal: 2, different: 0, rejected: 0, not_rehearsed: 0, up_to_first_write: 0 }
+const partial: Rehearsal = { ...equal, verdict: 'partial', up_to_first_write: 2 }
 const difference = (field: string): Difference => ({ source: 'orders', field, kind: 'changed', count: 1, example: { sample: 'c1', before: 'confidential', after: 'confidential too' } })
 const differing = (...fields: string[]): Rehearsal => ({ ...equal, verdict: 'different', equal: 1, different: 1, differences: fields.map(difference) })
 
@@ -44,6 +45,10 @@ it.each<[string, Rehearsal | [number, string], Rehearsal | undefined, string]>([
   ['a cluster without samples continues', { ...equal, verdict: 'not_rehearsed', total: 0, equal: 0 }, undefined, continues],
   ['an older cluster continues', [404, 'not_found'], undefined, continues],
   ['a user without the content permission continues', [403, 'forbidden'], undefined, continues],
+  ['messages that were compared only up to a write stop', partial, undefined, stops],
+  ['messages that need reads stop', { ...equal, verdict: 'not_rehearsed', equal: 0, not_rehearsed: 2 }, undefined, stops],
+  ['a confirmed partial result continues', partial, partial, continues],
+  ['a difference after a confirmed partial result stops', differing('price'), partial, stops],
   ['a difference stops', differing('price'), undefined, stops],
   ['a confirmed difference continues', differing('price'), differing('price', 'date'), continues],
   ['a further difference stops', differing('price', 'date'), differing('price'), stops],

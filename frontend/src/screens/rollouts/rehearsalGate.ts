@@ -1,7 +1,7 @@
 // Rehearses a promotion just before it changes a cluster. Only the verdict and counts are stored.
 import type { MergeRequest, Rehearsal } from '../../api/types'
 import { rehearse, Unsupported } from '../../shared/rehearsal/run'
-import { hasDifferences, summaryOnly } from '../../shared/rehearsal/verdict'
+import { hasDifferences, isPartial, summaryOnly } from '../../shared/rehearsal/verdict'
 import { same } from '../../shared/values/diff'
 import { isUnavailable, messageOf, type Progress } from './progress'
 
@@ -11,7 +11,7 @@ export class Stopped extends Error {}
 /** What the user has decided about a cluster's rehearsal in the review. */
 export interface Decision {
   withoutReads: boolean
-  /** The result whose differences the user has confirmed. */
+  /** The different or partial result that the user has confirmed. */
   confirmed?: Rehearsal | undefined
 }
 
@@ -48,8 +48,10 @@ export function rehearsalGate(cluster: string, { withoutReads, confirmed }: Deci
       throw postponed ? error : new Stopped()
     }
     const differs = hasDifferences(result)
-    const passes = result.state === 'finished' && !result.incomplete && (!differs || isConfirmed(result, accepted))
-    await progress.set(cluster, { state: passes ? 'pending' : 'stopped', rehearsal: summaryOnly(result), rehearsal_accepted: (passes && differs) || undefined })
+    const partial = isPartial(result)
+    const acceptable = differs ? isConfirmed(result, accepted) : !partial || accepted.length > 0
+    const passes = result.state === 'finished' && !result.incomplete && acceptable
+    await progress.set(cluster, { state: passes ? 'pending' : 'stopped', rehearsal: summaryOnly(result), rehearsal_accepted: (passes && (differs || partial)) || undefined })
     if (passes) return
     stoppedAt = result
     throw new Stopped()

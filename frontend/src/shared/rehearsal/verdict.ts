@@ -13,6 +13,10 @@ export function summaryOnly({ id, state, verdict, started_by, started, revision,
 
 export const hasDifferences = ({ different, rejected, verdict }: Summary): boolean => verdict === 'different' || different + rejected > 0
 
+/** Whether there are messages, but they do not show the whole effect of the change. */
+export const isPartial = (summary: Summary): boolean =>
+  summary.state === 'finished' && !summary.incomplete && summary.total > 0 && summary.verdict !== 'equal' && !hasDifferences(summary)
+
 /** Only a complete rehearsal without differences has the tone of a pass. */
 export function verdictOf(summary: Summary): { tone: Tone; label: string } {
   const { state, incomplete, verdict = '' } = summary

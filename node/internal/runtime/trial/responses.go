@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
@@ -23,7 +24,10 @@ import (
 	"signalbox.internal/odb"
 )
 
-const kindOutgoing = "outgoing"
+const (
+	kindOutgoing  = "outgoing"
+	codeThrottled = "outgoing_throttled" // replaces a 429 on a connection with wait_throttled
+)
 
 // responses sends each distinct read of a rehearsal once, and retains its response for both versions.
 type responses struct {
@@ -119,7 +123,7 @@ func (s *responses) responseTo(ctx context.Context, r request, connection string
 	case s.suspended[connection]:
 		return &response{omitted: rehearsals.ReasonReadFailed}
 	}
-	text, err := s.send(ctx, r)
+	text, err := s.send(admission.SpareOnly(ctx), r)
 	found := s.classify(r, connection, text, err)
 	if found.omitted == "" && found.err == nil {
 		found.copyBlobs(r.call.Blobs, s.available)
@@ -191,7 +195,7 @@ func (s *responses) classify(r request, connection string, text json.RawMessage,
 		return &response{omitted: rehearsals.ReasonTooLarge}
 	case strings.HasPrefix(state, "22") || state == "25006": // an invalid value, or a write
 		return &response{err: err}
-	case e != nil && slices.Contains([]string{service.CodeOutgoing, service.CodeOutDown, service.CodeTimeout}, e.Code) && !strings.HasPrefix(r.operation, "file."),
+	case e != nil && slices.Contains([]string{service.CodeOutgoing, service.CodeOutDown, service.CodeTimeout, codeThrottled}, e.Code) && !strings.HasPrefix(r.operation, "file."),
 		status == http.StatusUnauthorized, status == http.StatusTooManyRequests, status >= http.StatusBadGateway:
 		s.suspended[connection] = connection != ""
 		return &response{omitted: rehearsals.ReasonReadFailed}

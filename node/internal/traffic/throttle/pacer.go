@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb/backoff"
@@ -90,8 +91,7 @@ func (p *pacer) Wait(ctx context.Context) *service.Error {
 			return p.throttledError()
 		}
 		if p.rate != nil {
-			patience := p.patience(ctx)
-			if wait := p.rate.take(ctx, opSend, patience); wait > patience || !backoff.Sleep(ctx, wait) {
+			if wait, ok := p.waitForSlot(ctx); !ok {
 				return p.reject(codeRateLimited, wait, "the rate limit allows no request before the call's deadline; raise rate_limit, its burst or the timeout")
 			}
 		}
@@ -99,6 +99,29 @@ func (p *pacer) Wait(ctx context.Context) *service.Error {
 			p.sentAt = time.Now()
 			p.ticket.note(p.name, nil)
 			return nil
+		}
+	}
+}
+
+// waitForSlot waits for the request's turn in the rate limit. If that takes too long, wait is the time until then.
+func (p *pacer) waitForSlot(ctx context.Context) (wait time.Duration, ok bool) {
+	if admission.IsSpareOnly(ctx) {
+		return p.waitForSpareSlot(ctx)
+	}
+	patience := p.patience(ctx)
+	wait = p.rate.take(ctx, opSend, patience)
+	return wait, wait <= patience && backoff.Sleep(ctx, wait)
+}
+
+// waitForSpareSlot reserves nothing while it waits, so requests that arrive later go first.
+func (p *pacer) waitForSpareSlot(ctx context.Context) (wait time.Duration, ok bool) {
+	for {
+		wait = p.rate.take(ctx, opSpare, 0)
+		if wait == 0 {
+			return 0, true
+		}
+		if wait > p.patience(ctx) || !backoff.Sleep(ctx, wait) {
+			return wait, false
 		}
 	}
 }

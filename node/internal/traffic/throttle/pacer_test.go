@@ -1,9 +1,13 @@
 package throttle
 
 import (
+	"context"
+	"sync"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/odb"
 )
 
@@ -20,6 +24,31 @@ func TestChangedConnectionEndsTheWaitOfMail(t *testing.T) {
 	if err := p.Wait(t.Context()); err == nil || err.Code != CodeThrottled {
 		t.Errorf("got %v, want %s", err, CodeThrottled)
 	}
+}
+
+func TestSpareRequestsDoNotQueueBeforeProduction(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
+		m := New(Config{})
+		l := &limiter{name: "crm", hold: hold{m: m}, rate: newRate(m, "crm", odb.OutgoingRateLimit{Requests: 2, Per: odb.Duration(time.Second), Burst: 1})}
+		send := func(ctx context.Context) {
+			if err := (&pacer{limiter: l}).Wait(ctx); err != nil {
+				t.Error(err)
+			}
+		}
+		var rehearsal sync.WaitGroup
+		for range 8 {
+			rehearsal.Go(func() { send(admission.SpareOnly(t.Context())) })
+		}
+		second := time.NewTicker(time.Second)
+		for range 20 {
+			due := <-second.C
+			send(t.Context())
+			if waited := time.Since(due); waited > l.rate.interval {
+				t.Errorf("production waited %s, want at most one slot of %s", waited, l.rate.interval)
+			}
+		}
+		rehearsal.Wait()
+	})
 }
 
 func TestChangedCredentialEndsTheHoldOfMail(t *testing.T) {

@@ -19,10 +19,13 @@ const (
 // The operations on a rate.
 const (
 	opSend   = "send"   // reserves the next slot for a request
+	opSpare  = "spare"  // takes the current slot, but only if no request or message has used or reserved one
 	opAdmit  = "admit"  // admits a message, unless requests or earlier admissions are ahead of it
 	opRefund = "refund" // undoes the admission of a message that sent nothing
 	opSync   = "sync"   // returns how far the reserved slots reach
 )
+
+func isRequest(op string) bool { return op == opSend || op == opSpare }
 
 // rateScript is the shared form of [rate.takeLocal], in microseconds. It uses only the clock of Redis.
 // ARGV[5] restores the reservations that the node knows, if Redis has lost or missed them.
@@ -36,6 +39,8 @@ if at == "0" or tonumber(ARGV[5]) > send + 1000000 then send = tonumber(ARGV[5])
 local wait = 0
 if op == "send" then
   wait, send = math.max(send - slack, 0), send + interval
+elseif op == "spare" then
+  wait, send = math.max(send, admit), send + interval
 elseif op == "admit" then
   wait, admit = math.max(send - slack, admit - slack, 0), admit + interval
 elseif op == "sync" then
@@ -81,7 +86,7 @@ func (r *rate) take(ctx context.Context, op string, patience time.Duration) time
 	wait := time.Duration(micros) * time.Microsecond
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if op == opSend && wait <= patience { // a failure of Redis must not grant a new burst
+	if isRequest(op) && wait <= patience { // a failure of Redis must not grant a new burst
 		r.nextSend, r.reserved = time.Now().Add(wait+interval+slack), later(r.reserved, start.Add(wait)).Add(interval)
 	} else if op == opSync {
 		r.reserved = later(r.reserved, start.Add(wait))
@@ -123,6 +128,8 @@ func (r *rate) takeLocal(op string, patience time.Duration) (wait time.Duration)
 	switch op {
 	case opSend:
 		wait, send = max(send-slack, 0), send+interval
+	case opSpare:
+		wait, send = max(send, admit), send+interval
 	case opAdmit:
 		wait, admit = max(send-slack, admit-slack, 0), admit+interval
 	case opRefund:
@@ -130,7 +137,7 @@ func (r *rate) takeLocal(op string, patience time.Duration) (wait time.Duration)
 	}
 	if wait <= patience {
 		r.nextSend, r.nextAdmit = now.Add(send), now.Add(admit)
-		if op == opSend {
+		if isRequest(op) {
 			r.reserved = later(r.reserved, now.Add(wait)).Add(r.interval)
 		}
 	}

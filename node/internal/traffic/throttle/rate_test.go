@@ -74,6 +74,29 @@ func TestRate(t *testing.T) {
 	}
 }
 
+func TestSpareRequestLeavesSlotsToProduction(t *testing.T) {
+	const interval = 26 * time.Hour
+	redis := startRedis(t)
+	for name, m := range map[string]*Manager{"shared": oneOfThree(redis), "local": New(Config{})} {
+		for first, wantSlots := range map[string]int{opSend: 2, opAdmit: 3, opSpare: 2} {
+			r := newRate(m, first, odb.OutgoingRateLimit{Requests: 3, Per: odb.Duration(75 * time.Hour), Burst: 3})
+			if wait := r.take(t.Context(), first, 0); wait != 0 {
+				t.Errorf("%s: %s waits %s on an idle connection", name, first, wait)
+			}
+			for range 5 {
+				if wait := r.take(t.Context(), opSpare, 0); wait.Round(time.Hour) != interval {
+					t.Errorf("%s: after %s, a spare request waits %s, want %s", name, first, wait, interval)
+				}
+			}
+			for slot := range wantSlots {
+				if wait := r.take(t.Context(), opSend, 0); wait != 0 {
+					t.Errorf("%s: after %s, production waits %s for slot %d of its burst", name, first, wait, slot)
+				}
+			}
+		}
+	}
+}
+
 func TestHoldIsShared(t *testing.T) {
 	redis := startRedis(t)
 	a, b := &hold{m: oneOfThree(redis), key: "h", enabled: true}, &hold{m: oneOfThree(redis), key: "h", enabled: true}

@@ -48,7 +48,8 @@ func (h Handlers) start(c *endpoint.Call, in wire.Body[rehearsals.Request]) (reh
 		return rehearsals.Rehearsal{}, err
 	}
 	user := rehearsal.User{ID: id, Role: c.Caller.Role, Actor: c.Actor()}
-	out, err := h.Rehearsals.Start(c.Context(), proposal, user, in.Body.WithoutReads)
+	withoutReads := in.Body.WithoutReads == nil || *in.Body.WithoutReads
+	out, err := h.Rehearsals.Start(c.Context(), proposal, user, withoutReads)
 	if err != nil {
 		return out, err
 	}
