@@ -54,6 +54,8 @@ func (n *Node) archiver() recovery.Running {
 		Settings:    n.cfg,
 		Store:       n.store,
 		Redis:       n.redis,
+		Nodes:       n.peers,
+		Gate:        n.features,
 		PutBack:     putBack,
 		CheckSource: n.checkNotOutvoted,
 		Paused:      func() bool { return n.rec.Snapshot().Pause().Active() },

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/ops/channelview"
 	"signalbox.internal/node/internal/ops/clusterview"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/peering/accesssync"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
@@ -76,6 +77,7 @@ func (n *Node) peerRoutes() http.Handler {
 	n.secretSync.Handle(mux)
 	n.gossipSync.Handle(mux)
 	n.replacement.Handle(mux)
+	recovery.HandleBackups(mux, n.cfg)
 	distribute.Handle(mux, n.deployer, n.code)
 	return mux
 }

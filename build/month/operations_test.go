@@ -87,7 +87,7 @@ func (s *site) restore(file string) {
 		s.must(os.RemoveAll(b.Dir))
 	}
 	first, others := s.fleet.Boxes[0], s.fleet.Boxes[1:]
-	args := []string{"restore", file, "--paused", "--node", first.Name, "--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0"}
+	args := []string{"restore", file, "--replace-cluster", "--paused", "--node", first.Name, "--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0"}
 	if len(others) > 0 {
 		args = append(args, "--odb", "replicated")
 	}

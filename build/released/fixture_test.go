@@ -256,7 +256,7 @@ func startRestored(t *testing.T, release, backup string) *nodetest.Node {
 	t.Helper()
 	dir := filepath.Join(testkit.DataDir(t), "node")
 	must(t, releasekit.Restore(t.Context(), releasekit.RestoreConfig{
-		File: filepath.Join(release, backup), Passphrase: passphrase, Dir: dir,
+		File: filepath.Join(release, backup), Passphrase: passphrase, Dir: dir, ReplaceCluster: true,
 		Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
 	}))
 	backdateRestore(t, dir, releaseDate(t, release))

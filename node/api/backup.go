@@ -17,6 +17,8 @@ type Backup struct {
 	MadeAt   time.Time    `json:"made_at"`
 	Revision int64        `json:"revision"`
 	Parts    []BackupPart `json:"parts"`
+
+	OmittedDatabases string `json:"omitted_databases,omitempty" jsonschema:"which SQLite databases of data_folder the backup lacks, and why"`
 }
 
 // BackupPart is one part of a backup.
@@ -65,6 +67,8 @@ type LastBackup struct {
 	By       string    `json:"by" jsonschema:"account that created the backup; empty if it was created while the node was stopped"`
 	Revision int64     `json:"revision"`
 	Bytes    int64     `json:"bytes,omitempty" jsonschema:"file size; absent if unknown, such as after a restore"`
+
+	OmittedDatabases string `json:"omitted_databases,omitempty" jsonschema:"which SQLite databases of data_folder the backup lacks, and why"`
 }
 
 // The trailers of a backup's answer: one of them comes after the last byte.

@@ -44,6 +44,8 @@ type Setup struct {
 
 	Paused       bool `json:"paused,omitempty" jsonschema:"for restore, contact no other system until an administrator resumes the cluster"`
 	StartTunnels bool `json:"start_tunnels,omitempty" jsonschema:"with paused, start the tunnels anyway"`
+
+	ReplaceCluster bool `json:"replace_cluster,omitempty" jsonschema:"for restore, the original cluster is gone, so this one takes over its OAuth 2 refresh tokens; otherwise it is a test copy, which needs its own"`
 }
 
 // SetupResult describes the node that a setup created. The node starts after the response.

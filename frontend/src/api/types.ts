@@ -639,6 +639,8 @@ export interface Backup {
   made_at: string;
   revision: number;
   parts: BackupPart[];
+  /** which SQLite databases of data_folder the backup lacks, and why */
+  omitted_databases?: string;
 }
 
 /** BackupPart is one part of a backup. */
@@ -680,6 +682,8 @@ export interface LastBackup {
   revision: number;
   /** file size; absent if unknown, such as after a restore */
   bytes?: number;
+  /** which SQLite databases of data_folder the backup lacks, and why */
+  omitted_databases?: string;
 }
 
 /** BackupSchedule is a definition of the kind backup with its current state. */
@@ -4081,6 +4085,8 @@ export interface Setup {
   paused?: boolean;
   /** with paused, start the tunnels anyway */
   start_tunnels?: boolean;
+  /** for restore, the original cluster is gone, so this one takes over its OAuth 2 refresh tokens; otherwise it is a test copy, which needs its own */
+  replace_cluster?: boolean;
 }
 
 /** SetupResult describes the node that a setup created. The node starts after the response. */
@@ -7289,6 +7295,7 @@ export const CauseCode = {
   ConsentMissing: "consent_missing",
   ConsentRevoked: "consent_revoked",
   ConsentOutdated: "consent_outdated",
+  RefreshTokenCopied: "refresh_token_copied",
   OAuthClientRejected: "oauth_client_rejected",
   ConsentDenied: "consent_denied",
   ConsentExpired: "consent_expired",

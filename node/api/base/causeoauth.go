@@ -5,6 +5,7 @@ const (
 	CauseConsentMissing      = "consent_missing"       // no user has signed in on this cluster
 	CauseConsentRevoked      = "consent_revoked"       // the provider rejects the refresh token
 	CauseConsentOutdated     = "consent_outdated"      // the token URL, client or scopes have changed since the sign-in
+	CauseRefreshTokenCopied  = "refresh_token_copied"  // this test copy has the configured refresh token of its original
 	CauseOAuthClientRejected = "oauth_client_rejected" // the provider rejects the client ID or secret
 )
 

@@ -26,8 +26,9 @@ import (
 
 const backupLong = `Backs up the cluster to a single file: the database with its full history,
 packages, accounts and tokens, the certificate authority, the key ring and the
-cluster-wide settings. "signalbox restore" creates a node from the file on any
-host, with any supported database.
+cluster-wide settings, and the SQLite databases in each node's data_folder.
+"signalbox restore" creates a node from the file on any host, with any supported
+database.
 
 The node encrypts the backup with a passphrase before sending it. The passphrase
 must be at least 12 characters long; five random words work well. Store it
@@ -44,15 +45,15 @@ one at a time while services keep running, so they are not a point-in-time
 snapshot.
 
 The backup does not include data in an external Redis server, caches,
-statistics, stored messages, databases and files used by services (including
-DIR/data), secrets referenced from environment variables or files, or
-host-specific settings: the node's name, addresses, log settings and traffic
-port certificate.
+statistics, stored messages, database servers and files used by services,
+secrets referenced from environment variables or files, or host-specific
+settings: the node's name, addresses, log settings and traffic port certificate.
 
 The file is read back and verified before it is renamed to FILE, so a failed
 backup never leaves a partial FILE. If a service's code is missing from both the
 database and the nodes, the backup is kept, but the command reports the problem
-and exits with code 1.
+and exits with code 1. So it does if a SQLite database is missing, for example
+because its node is down.
 
 To back up on a schedule, create a definition of the kind backup; see
 "signalbox backup list --help".`
@@ -69,6 +70,8 @@ type madeBackup struct {
 	Parts    []client.BackupPart `json:"parts"`
 
 	Missing []client.MissingPackage `json:"missing,omitempty"` // code that its services need and that is not in it
+
+	OmittedDatabases string `json:"omitted_databases,omitempty"`
 }
 
 func newBackup(a *app) *cobra.Command {
@@ -107,7 +110,7 @@ func newBackup(a *app) *cobra.Command {
 		if err := a.Show(made, func(o *screen.Screen) { backupTable(o, made) }); err != nil {
 			return err
 		}
-		return incomplete(target.file, job.lost)
+		return incomplete(target.file, job.lost, made.OmittedDatabases)
 	}
 	cmd.AddCommand(newBackupInspect(a), newBackupList(a), newBackupRun(a), newBackupDownload(a), newBackupResume(a))
 	return cmd
@@ -200,6 +203,7 @@ func (j *backupJob) fill(ctx context.Context, w io.Writer) error {
 	}
 	j.made.Bytes, j.made.SHA256 = written.N, hex.EncodeToString(sum.Sum(nil))
 	j.made.Cluster, j.made.MadeAt, j.made.Revision, j.made.Parts = b.Cluster, b.MadeAt, b.Revision, b.Parts
+	j.made.OmittedDatabases = b.OmittedDatabases
 	return nil
 }
 

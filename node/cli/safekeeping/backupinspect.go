@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/odb"
@@ -35,7 +37,8 @@ when, where and by whom it was created. The command changes nothing and does not
 display the backed-up data.
 
 A file that passes can be restored. If the code of a service is missing, that
-service would not run after a restore, and the exit code is 1.`,
+service would not run after a restore, and the exit code is 1. So it is if the
+backup lacks the SQLite databases of a node.`,
 		Example: `  signalbox backup inspect cluster.sbx
   signalbox backup inspect cluster.sbx --passphrase-file /root/passphrase -o json | jq .revision`,
 		Args: command.Args(1, 1, "FILE"),
@@ -67,22 +70,26 @@ service would not run after a restore, and the exit code is 1.`,
 		if err := a.Show(result, func(o *screen.Screen) { inspectTable(o, result) }); err != nil {
 			return err
 		}
-		return incomplete(given[0], lost)
+		return incomplete(given[0], lost, found.OmittedDatabases)
 	}
 	return cmd
 }
 
-// incomplete is the error of a backup that lacks code; nil when it has all.
-func incomplete(file string, lost []odb.Package) error {
-	if len(lost) == 0 {
-		return nil
+// incomplete is the error of a backup that lacks code or databases; nil when it has all.
+func incomplete(file string, lost []odb.Package, omittedDatabases string) error {
+	switch {
+	case len(lost) > 0:
+		return command.Failf(command.ExitFailed, "%s is missing code, so these services would not run after a restore: %s", file, odb.LostCode(lost)).
+			Trying("redeploy the services, then create a new backup")
+	case omittedDatabases != "":
+		return command.Failf(command.ExitFailed, "%s can be restored, but lacks SQLite databases: %s", file, screen.Clean(omittedDatabases)).
+			Trying("resolve the cause, then create a new backup")
 	}
-	return command.Failf(command.ExitFailed, "%s is missing code, so these services would not run after a restore: %s", file, odb.LostCode(lost)).
-		Trying("redeploy the services, then create a new backup")
+	return nil
 }
 
 func inspectTable(o *screen.Screen, b inspected) {
-	o.Line("%s is %s.", b.File, screen.Pick(len(b.Missing) == 0, "complete", "readable but incomplete"))
+	o.Line("%s is %s.", b.File, screen.Pick(len(b.Missing) == 0 && b.OmittedDatabases == "", "complete", "readable but incomplete"))
 	o.Line("")
 	o.Facts(
 		[2]string{"cluster", b.Cluster},
@@ -91,6 +98,7 @@ func inspectTable(o *screen.Screen, b inspected) {
 		[2]string{"by", screen.Pick(b.By == "", "- (the node was stopped)", b.By)},
 		[2]string{"node", b.Node + ", " + b.Version},
 		[2]string{"database", fmt.Sprintf("%s, schema %d", b.ODBKind, b.Schema)},
+		[2]string{"SQLite databases", screen.Pick(slices.Contains(b.Names, autobackup.PartDatabases), "included", "not included")},
 		[2]string{"CA", "sha256:" + b.CA},
 	)
 	o.Line("")

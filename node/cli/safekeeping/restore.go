@@ -35,6 +35,10 @@ type restored struct {
 	FloatingAddress string `json:"floating_address,omitempty"` // of the old cluster; not set on this node
 	Paused          bool   `json:"paused"`
 	PausedRuns      int64  `json:"paused_workflow_runs,omitempty"`
+
+	SignIns          []string                    `json:"sign_ins,omitempty"` // security definitions that a test copy must authorize again
+	Databases        []recovery.RestoredDatabase `json:"databases,omitempty"`
+	OmittedDatabases string                      `json:"omitted_databases,omitempty"`
 }
 
 const restoreLong = `Creates a node from a backup: a data directory with the cluster's certificate
@@ -49,6 +53,14 @@ CA.
 ctx.kv is restored if the cluster used the embedded Redis. Operations that
 ctx.once completed after the backup can run again. Lock fences are advanced so
 that they keep increasing. floating_address is reported but not set.
+
+The SQLite databases of services are restored into data_folder. An existing one
+is retained. The backup's copy of it, and further nodes' databases with the same
+name, are stored in a subfolder that the output names.
+
+If the original cluster is gone, add --replace-cluster. Without it, the restored
+cluster is a test copy: it never sends the original's OAuth 2 refresh tokens,
+which could revoke them, and needs its own sign-ins.
 
 The entire file is verified before anything is created, and the restored
 database is then compared with it. A failed restore leaves nothing behind. If
@@ -67,8 +79,8 @@ func newRestore(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "restore FILE", Short: "Create a node from a backup",
 		Long: restoreLong,
-		Example: `  signalbox restore cluster.sbx --paused --start-tunnels --dir /var/lib/signalbox
-  signalbox restore cluster.sbx --dir ./node1 --odb postgres://USER:PASSWORD@db.example/signalbox
+		Example: `  signalbox restore cluster.sbx --replace-cluster --paused --start-tunnels --dir /var/lib/signalbox
+  signalbox restore cluster.sbx --replace-cluster --odb postgres://USER:PASSWORD@db.example/signalbox
   signalbox restore cluster.sbx --paused --dir ./copy --node copy1 --traffic :12000 --control :12001
   signalbox run --dir ./copy`,
 		Args: command.Args(1, 1, "FILE"),
@@ -91,7 +103,8 @@ func newRestore(a *app) *cobra.Command {
 		bar := a.startBar("Restored")
 		done, err := recovery.Restore(cmd.Context(), recovery.RestoreConfig{
 			File: given[0], Passphrase: secret, Dir: a.NodeDir(), Values: settings.Given(cmd), Env: a.Env.LookupEnv,
-			Paused: pause.Paused, StartTunnels: pause.StartTunnels, Progress: bar.show, Log: command.NewLogger(a.Env.Stderr, "warn", "text"),
+			Paused: pause.Paused, StartTunnels: pause.StartTunnels, ReplaceCluster: pause.ReplaceCluster,
+			Progress: bar.show, Log: command.NewLogger(a.Env.Stderr, "warn", "text"),
 		})
 		bar.end()
 		if errors.Is(err, fs.ErrNotExist) && done.Config.Dir == "" {
@@ -111,7 +124,7 @@ func (a *app) showRestored(done recovery.Restored, startTunnels bool) error {
 		Dir: done.Config.Dir, Node: done.Config.Name, Cluster: done.Config.Cluster, Revision: done.Backup.Revision,
 		MadeAt: done.Backup.MadeAt, Config: filepath.Join(done.Config.Dir, config.FileName), CA: done.CA, CASHA256: done.Backup.CA,
 		Missing: client.NewMissing(done.Missing), KeyValues: done.KeyValues, FloatingAddress: done.FloatingAddress, Paused: done.Paused,
-		PausedRuns: done.PausedRuns,
+		PausedRuns: done.PausedRuns, SignIns: done.SignIns, Databases: done.Databases, OmittedDatabases: done.Backup.OmittedDatabases,
 	}
 	if dsn, err := odb.ParseDSN(done.Config.ODB); err == nil {
 		r.ODB = dsn.Where()
@@ -138,7 +151,15 @@ func (a *app) showRestored(done recovery.Restored, startTunnels bool) error {
 			o.Line("traffic_tls_key in the settings, or the port will serve plain HTTP.")
 			o.Line("")
 		}
+		for _, note := range done.DatabaseNotes() {
+			o.Line("%s", screen.Clean(note))
+		}
 		r.showConsequences(o)
+		if len(r.SignIns) > 0 {
+			o.Line("%s", screen.Clean(done.SignInNote()))
+			o.Line("To do that, use --replace-cluster. To sign in: signalbox consent sign-in NAME")
+			o.Line("")
+		}
 		if r.PausedRuns > 0 {
 			o.Line("%s", done.PausedRunsNote())
 			o.Line("")

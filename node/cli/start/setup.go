@@ -65,7 +65,7 @@ func newSetup(a *app) *cobra.Command {
   signalbox setup "$LINK" --join sbj_AbzD… --python python3
   signalbox setup "$LINK" --join sbj_AbzD… --replace node-7
   signalbox setup "$LINK" --forward --replace node-7 --url ssh://ada@relay.example.com/18183
-  signalbox setup "$LINK" --restore cluster.sbx --paused --odb replicated --set network=radio`,
+  signalbox setup "$LINK" --restore cluster.sbx --replace-cluster --paused --odb replicated`,
 		Args: command.Args(0, 1, "LINK"), ValidArgsFunction: command.Fixed(),
 	}
 	f := cmd.Flags()
@@ -180,10 +180,13 @@ func (a *app) setupRequest(cmd *cobra.Command, f setupFlags, input *command.Inpu
 	if f.pause.Paused && f.restore == "" {
 		return in, command.Usagef("--paused requires --restore")
 	}
+	if f.pause.ReplaceCluster && f.restore == "" {
+		return in, command.Usagef("--replace-cluster requires --restore")
+	}
 	if err := f.pause.Resolve(a.App, cmd); err != nil {
 		return in, err
 	}
-	in.Paused, in.StartTunnels = f.pause.Paused, f.pause.StartTunnels
+	in.Paused, in.StartTunnels, in.ReplaceCluster = f.pause.Paused, f.pause.StartTunnels, f.pause.ReplaceCluster
 	switch {
 	case f.init:
 		in.Action = client.SetupInit

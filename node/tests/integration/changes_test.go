@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
@@ -256,7 +257,7 @@ func changesThroughLifeCycle(s *site) {
 	for rotation := (client.Rotation{}); !rotation.Finished; {
 		rotation = kittest.Must(s.API.RotateKeys(ctx, client.RotateKeys{Key: rotation.Key}))(s.t)
 	}
-	restored := s.restoredCopy(true)
+	restored, _ := s.restoredCopy(recovery.RestoreConfig{Paused: true})
 	restored.name = s.name
 	s.equal("restored keys", []int{restored.forgetKeys(restored.Node, "A"), restored.remembered()}, "[1 1]")
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -252,18 +253,20 @@ func TestUnfinishedRunCountsItsMails(t *testing.T) {
 }
 
 // restoredCopy starts a node from a backup of s.
-func (s *site) restoredCopy(paused bool) *site {
+func (s *site) restoredCopy(cfg recovery.RestoreConfig) (*site, recovery.Restored) {
 	s.t.Helper()
 	const passphrase = "a long passphrase"
 	var backup bytes.Buffer
 	_, err := s.API.Backup(s.t.Context(), passphrase, &backup)
 	s.must(err)
-	file, dir := filepath.Join(s.t.TempDir(), "backup.sbx"), filepath.Join(testkit.DataDir(s.t), "node")
-	s.must(os.WriteFile(file, backup.Bytes(), 0o600))
+	cfg.File, cfg.Passphrase, cfg.Dir = filepath.Join(s.t.TempDir(), "backup.sbx"), passphrase, filepath.Join(testkit.DataDir(s.t), "node")
+	s.must(os.WriteFile(cfg.File, backup.Bytes(), 0o600))
 	values := map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"}
-	_, err = recovery.Restore(s.t.Context(), recovery.RestoreConfig{File: file, Passphrase: passphrase, Dir: dir, Values: values, Paused: paused})
+	maps.Copy(values, cfg.Values)
+	cfg.Values = values
+	done, err := recovery.Restore(s.t.Context(), cfg)
 	s.must(err)
-	return siteOf(s.t, nodetest.Start(s.t, nodetest.Options{Dir: dir}))
+	return siteOf(s.t, nodetest.Start(s.t, nodetest.Options{Dir: cfg.Dir})), done
 }
 
 func TestSignInOnAnotherCluster(t *testing.T) {
@@ -273,13 +276,28 @@ func TestSignInOnAnotherCluster(t *testing.T) {
 	s.Apply(`{kind: notifier, name: ops, spec: {type: mail, connection: smtp, to: [ops@example.org], objects: [none]}}`)
 	s.sub("paused copy", func(s *site) { pausedCopyUsesNoToken(s, tokens) })
 	s.sub("promotion", func(s *site) { promotionCopiesNoToken(s, tokens) })
-	s.sub("restore", func(s *site) { s.restoredCopy(false).awaitRefresh(tokens) })
+	s.sub("test copy", func(s *site) { copyNeedsItsOwnSignIn(s, tokens) })
+	s.sub("replacement", func(s *site) {
+		replacement, _ := s.restoredCopy(recovery.RestoreConfig{ReplaceCluster: true})
+		replacement.awaitRefresh(tokens)
+	})
+}
+
+func copyNeedsItsOwnSignIn(s *site, tokens *tokenServer) {
+	requests := tokens.count()
+	testCopy, done := s.restoredCopy(recovery.RestoreConfig{})
+	s.equal("the sign-ins that the restore lists", done.SignIns, []string{"office"})
+	ping, err := testCopy.API.Ping(s.t.Context(), "smtp")
+	s.must(err)
+	s.equal("asks for a sign-in", ping.Cause.Is(base.CauseConsentMissing), true)
+	s.equal("token requests of the copy", tokens.count()-requests, 0)
+	s.awaitRefresh(tokens)
 }
 
 func pausedCopyUsesNoToken(s *site, tokens *tokenServer) {
 	ctx, requests := s.t.Context(), tokens.count()
-	paused := s.restoredCopy(true)
-	s.equal("sign-in in the backup", paused.hasSignIn(), true)
+	paused, _ := s.restoredCopy(recovery.RestoreConfig{Paused: true})
+	s.equal("has the original's sign-in", paused.hasSignIn(), false)
 	spec := kittest.Must(paused.API.Definition(ctx, "outgoing", "smtp"))(s.t).Spec
 	for _, name := range []string{"smtp", "unsaved"} {
 		test, err := paused.API.TestConnection(ctx, client.TestConnection{Name: name, Spec: spec})

@@ -23,6 +23,12 @@ import { Schedules } from './Schedules'
 const inspect = async (cluster: Cluster, file: Blob, passphrase: string) =>
   api.inspectBackup(cluster.id, { 'X-Passphrase': encodeURIComponent(passphrase), body: await file.arrayBuffer() })
 
+/** What a backup lacks, in words. */
+function gapOf(summary?: InspectedBackup): string | undefined {
+  if (summary?.missing) return t('backup.lacks')
+  return summary?.omitted_databases ? t('backup.omitted') : undefined
+}
+
 export default function Backup({ cluster }: { cluster: Cluster }) {
   const status = useStatus(cluster.id)
   return (
@@ -30,7 +36,12 @@ export default function Backup({ cluster }: { cluster: Cluster }) {
       <PageHeader title={t('place.backup')} help={t('backup.help')} />
       <Shown of={status}>
         {({ last_backup: last, odb }) => last
-          ? <div className="box"><strong>{t('backup.last')}</strong> <Ago at={last.at} /> · <At at={last.at} /> · {t('history.revision', { n: last.revision })} · {last.by || t('backup.stopped')}</div>
+          ? (
+            <div className={last.omitted_databases ? 'box warn' : 'box'}>
+              <strong>{t('backup.last')}</strong> <Ago at={last.at} /> · <At at={last.at} /> · {t('history.revision', { n: last.revision })} · {last.by || t('backup.stopped')}
+              {last.omitted_databases && <div>{t('backup.omitted')} <span className="quiet">{last.omitted_databases}</span></div>}
+            </div>
+          )
           : <div className="box warn">{odb.state === 'up' ? <strong>{t('backup.none')}</strong> : <>{t('backup.last')}: {t('figures.away')}</>}</div>}
       </Shown>
       <Schedules cluster={cluster} />
@@ -65,7 +76,7 @@ function Make({ cluster }: { cluster: Cluster }) {
       if (done) {
         setMade(done)
         setValue({ passphrase: '', again: '' })
-        notify(done.summary?.missing ? t('backup.lacks') : t('backup.done'))
+        notify(gapOf(done.summary) ?? t('backup.done'))
       }
     } catch (error) {
       if (!stop.signal.aborted) setFailure(error)
@@ -88,7 +99,7 @@ function Make({ cluster }: { cluster: Cluster }) {
           {phase !== undefined && <span role="status">{phase}</span>}
         </div>
         {failure !== undefined && !fault && <Failed error={failure} />}
-        {made && <div className={made.summary?.missing ? 'box warn' : 'box good'} role="status" style={{ margin: 0 }}><strong>{t('backup.written', { where: made.where })}</strong>{made.summary && <Summary of={made.summary} />}</div>}
+        {made && <div className={gapOf(made.summary) ? 'box warn' : 'box good'} role="status" style={{ margin: 0 }}><strong>{t('backup.written', { where: made.where })}</strong>{made.summary && <Summary of={made.summary} />}</div>}
       </form>
     </Panel>
   )
@@ -120,6 +131,7 @@ function Summary({ of }: { of: InspectedBackup }) {
         <dt>{t('backup.ca')}</dt><dd><code>sha256:{of.ca}</code></dd>
         <dt>{t('backup.size')}</dt><dd>{bytes(of.bytes)}</dd>
         {of.missing && <><dt>{t('backup.lost')}</dt><dd>{of.missing.flatMap((code) => code.services).join(', ')}</dd></>}
+        {of.omitted_databases && <><dt>SQLite</dt><dd>{of.omitted_databases}</dd></>}
       </dl>
       <details className="fold"><summary>{t('backup.parts', { n: of.parts.length })}</summary>
         <table className="plain"><tbody>{of.parts.map((part) => <tr key={part.name}><td>{part.name}</td><td className="right">{bytes(part.bytes)}</td><td><code>{part.sha256}</code></td></tr>)}</tbody></table>
@@ -168,7 +180,7 @@ function Inspect({ cluster }: { cluster: Cluster }) {
         {file && !cut && <PasswordInput label={t('backup.passphrase')} autoComplete="off" value={passphrase} onChange={(event) => setPassphrase(event.currentTarget.value)} />}
         {file && !cut && <div className="row"><Button type="submit" variant="default" loading={busy} disabled={!passphrase}>{t('backup.look')}</Button><CopyCommand words={['backup', 'inspect', file.name]} /></div>}
         {failure !== undefined && <Failed error={failure} />}
-        {found && <div className={found.missing ? 'box warn' : 'box good'} role="status" style={{ margin: 0 }}><strong>{found.missing ? t('backup.lacks') : t('backup.whole')}</strong> {found.ca === cluster.fingerprint.replace(/^sha256:/, '') ? t('backup.same') : t('backup.other')}<Summary of={found} /></div>}
+        {found && <div className={gapOf(found) ? 'box warn' : 'box good'} role="status" style={{ margin: 0 }}><strong>{gapOf(found) ?? t('backup.whole')}</strong> {found.ca === cluster.fingerprint.replace(/^sha256:/, '') ? t('backup.same') : t('backup.other')}<Summary of={found} /></div>}
       </form>
     </Panel>
   )

@@ -59,6 +59,7 @@ export function RestoreFields({ plan, change, rejected }: FieldsProps & { reject
       </div>
       <PasswordInput ref={passphrase} label={t('backup.passphrase')} error={rejected && t('setup.passphrase.wrong')} autoComplete="off" value={plan.passphrase} onChange={(event) => change({ passphrase: event.currentTarget.value })} />
       <div className="quiet small">{t('resume.access')}</div>
+      <Checkbox label={t('setup.replaceCluster')} description={t('setup.replaceCluster.help')} checked={plan.replaceCluster} onChange={(event) => change({ replaceCluster: event.currentTarget.checked })} />
       <Checkbox label={t('setup.paused')} description={t('setup.paused.help')} checked={plan.paused} onChange={(event) => change({ paused: event.currentTarget.checked })} />
       {plan.paused && (
         <Radio.Group label={t('setup.tunnels')} value={plan.tunnels} onChange={(value) => change({ tunnels: value === 'start' ? 'start' : 'wait' })}>

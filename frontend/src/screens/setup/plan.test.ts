@@ -36,3 +36,10 @@ it('restores paused by default, and asks about tunnels', () => {
   expect(requestOf({ ...plan, tunnels: 'start' }, host, '')).toMatchObject({ paused: true, start_tunnels: true })
   expect(requestOf({ ...plan, tunnels: 'start', paused: false }, host, '')).not.toHaveProperty('start_tunnels')
 })
+
+it('restores a test copy unless the host replaces the cluster', () => {
+  const plan = { ...filled, action: 'restore' } as const
+  expect(requestOf(plan, host, '')).not.toHaveProperty('replace_cluster')
+  expect(requestOf({ ...plan, replaceCluster: true }, host, '')).toMatchObject({ replace_cluster: true })
+  expect(commandOf({ ...plan, replaceCluster: true }, host)).toContain('--replace-cluster')
+})

@@ -23,6 +23,8 @@ export interface Plan {
   file: File | undefined
   passphrase: string
   oldNodesStopped: boolean
+  /** Otherwise the restored cluster is a test copy. */
+  replaceCluster: boolean
   paused: boolean
   /** Has no default: a test copy must not take over the relay's port, and a real site may need it. */
   tunnels: 'start' | 'wait' | ''
@@ -33,7 +35,7 @@ const firstUnprivilegedPort = 1024
 
 export const emptyPlan: Plan = {
   action: 'init', settings: {}, odb: 'replicated', dsn: '', password: '', repeated: '', cluster: '', token: '', replaces: '', file: undefined, passphrase: '', oldNodesStopped: false,
-  paused: true, tunnels: '',
+  replaceCluster: false, paused: true, tunnels: '',
 }
 
 export const joins = (plan: Plan): boolean => plan.action === 'join' || plan.action === 'replace'
@@ -52,7 +54,10 @@ export function settingsOf(plan: Plan, host: SetupHost): Record<string, string> 
 export function requestOf(plan: Plan, host: SetupHost, token: string): Setup {
   const settings = settingsOf(plan, host)
   if (plan.action === 'init') return { action: 'init', settings, password: plan.password }
-  if (plan.action === 'restore') return { action: 'restore', settings, passphrase: plan.passphrase, ...(plan.paused && { paused: true, start_tunnels: plan.tunnels === 'start' }) }
+  if (plan.action === 'restore') {
+    const pause = plan.paused && { paused: true, start_tunnels: plan.tunnels === 'start' }
+    return { action: 'restore', settings, passphrase: plan.passphrase, ...pause, ...(plan.replaceCluster && { replace_cluster: true }) }
+  }
   return { action: 'join', settings, token, replace: plan.action === 'replace' }
 }
 
@@ -74,7 +79,8 @@ export function commandOf(plan: Plan, host: SetupHost, forwarded = false): Words
   const settings = settingsOf(plan, host)
   if (plan.odb === 'server' && settings.odb) settings.odb = 'DSN'
   const pause = plan.paused ? ['--paused', ...(plan.tunnels === 'start' ? ['--start-tunnels'] : [])] : []
-  const action = { init: ['--init'], join: ['--join', 'TOKEN'], replace: ['--join', 'TOKEN', '--replace', plan.replaces || 'NAME'], restore: ['--restore', plan.file?.name ?? 'FILE', ...pause] }[plan.action]
+  const replacement = plan.replaceCluster ? ['--replace-cluster'] : []
+  const action = { init: ['--init'], join: ['--join', 'TOKEN'], replace: ['--join', 'TOKEN', '--replace', plan.replaces || 'NAME'], restore: ['--restore', plan.file?.name ?? 'FILE', ...replacement, ...pause] }[plan.action]
   const flags = Object.entries(settings).filter(([key]) => key !== 'name' || plan.action !== 'replace').flatMap(([key, value]) => ['--set', `${key}=${value}`])
   if (forwarded) action.splice(0, 2, '--forward')
   return ['setup', 'LINK', ...action, ...flags]

@@ -11,7 +11,7 @@ export const causes = {
   'cause.address_blocked': 'Die Adresse liegt in einem privaten Netz und ist daher zunächst gesperrt. Erlauben Sie sie, wenn Sie dem System dort vertrauen.',
   'cause.address_reserved': 'Die Adresse ist für besondere Zwecke reserviert und gesperrt. Prüfen Sie den Hostnamen.',
   'cause.allow': 'Diese Adresse erlauben',
-  'cause.backup_warning': 'Der Sicherung fehlt Code, oder ältere Dateien ließen sich nicht löschen. Prüfen Sie den Zeitplan.',
+  'cause.backup_warning': 'Der Sicherung fehlen Code oder SQLite-Datenbanken, oder ältere Dateien ließen sich nicht löschen. Prüfen Sie den Zeitplan.',
   'cause.buffer_full': 'Der Puffer ist voll. Neue Nachrichten bleiben beim Broker, der sie verwirft, sobald seine Warteschlange voll ist. Stellen Sie die Zustellung wieder her, erhöhen Sie die Puffergröße des Kanals oder geben Sie Speicherplatz frei.',
   'cause.changed_input': 'Pausiert, weil der Eingabe diese Felder fehlen: {fields}. Passen Sie die Integration an und wiederholen Sie dann, was fehlgeschlagen ist.',
   'cause.channel_restarting': 'Der Kanal wird beendet oder neu gestartet.',

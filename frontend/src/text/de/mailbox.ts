@@ -13,6 +13,7 @@ export const mailbox = {
   'cause.gmail_archives': 'Gmail behält gelöschte E-Mails standardmäßig in „Alle Nachrichten“. Um sie zu entfernen, verschieben Sie verarbeitete E-Mails stattdessen in den Papierkorb von Gmail.',
   'cause.imap_frequent_logins': 'Die Zustandsprüfungen melden sich so oft an, dass Microsoft 365 das Postfach sperren kann. Setzen Sie das Ping-Intervall auf 5 Minuten.',
   'cause.oauth_client_rejected': 'Der Anbieter lehnt die Client-ID oder das Client-Geheimnis ab. Geben Sie den Wert des Geheimnisses ein, nicht seine ID, und prüfen Sie, ob es abgelaufen ist.',
+  'cause.refresh_token_copied': 'Dieser Cluster ist eine Testkopie, und das Refresh-Token von {security} gehört dem Original. Autorisieren Sie die Anwendung erneut, und geben Sie das neue Token ein.',
   'consent.again': 'Erneut anmelden',
   'consent.done': 'Angemeldet. Alle Knoten verwenden jetzt die neue Anmeldung für {name}.',
   'consent.doneAndTested': 'Angemeldet. Der Mailserver akzeptiert die neue Anmeldung für {name}, und alle Knoten verwenden sie jetzt.',

@@ -69,6 +69,8 @@ export const setup = {
   'setup.redirect.help': 'Eine Testkopie fügen Sie der Liste neben {name} hinzu. Stellen Sie die App nur dann auf den wiederhergestellten Knoten um, wenn er {name} ersetzt.',
   'setup.redirect.running': '{name} antwortet noch unter diesen Adressen. Brechen Sie ab, wenn der wiederhergestellte Knoten eine Testkopie ist.',
   'setup.replace': 'Ersetzen',
+  'setup.replaceCluster': 'Dieser Host ersetzt den ursprünglichen Cluster',
+  'setup.replaceCluster.help': 'Er übernimmt dann dessen OAuth-2-Anmeldungen und Refresh-Token. Eine Testkopie braucht eigene, weil ein Anbieter ein Token widerrufen kann, das zwei Cluster verwenden.',
   'setup.root.blocked': 'Der Knoten kann seine Ports erst öffnen, wenn Sie dies auf dem Host als root ausführen:',
   'setup.root.floating': 'Der Knoten kann die virtuelle IP-Adresse erst halten, wenn Sie dies auf dem Host als root ausführen:',
   'setup.root.later': 'Eine virtuelle IP-Adresse oder ein Port unter 1024 erfordert nach der Einrichtung einen Befehl als root auf dem Host:',

@@ -10,7 +10,7 @@ export const causes = {
   'cause.address_blocked': 'The address is in a private network, which is blocked by default. Allow it if you trust the system there.',
   'cause.address_reserved': 'The address is reserved for special use and is blocked. Check the host name.',
   'cause.allow': 'Allow this address',
-  'cause.backup_warning': 'The backup lacks service code, or older files could not be deleted. Check the schedule.',
+  'cause.backup_warning': 'The backup lacks service code or SQLite databases, or older files could not be deleted. Check the schedule.',
   'cause.buffer_full': 'The disk buffer is full, so new messages stay at the broker, which drops them when its queue is full. Restore their delivery, raise the channel’s buffer size, or free disk space.',
   'cause.changed_input': 'Paused because the input lacks these fields: {fields}. Adapt the integration, then repeat what has failed.',
   'cause.channel_restarting': 'The channel is stopping or restarting.',

@@ -68,6 +68,8 @@ export const setup = {
   'setup.redirect.help': 'If this is a test copy, add it to the list next to {name}. Only if it replaces {name}, switch the app to the restored node.',
   'setup.redirect.running': '{name} still responds at these addresses. Cancel if the restored node is a test copy.',
   'setup.replace': 'Replace',
+  'setup.replaceCluster': 'This host replaces the original cluster',
+  'setup.replaceCluster.help': 'It then takes over the original’s OAuth 2 sign-ins and refresh tokens. A test copy needs its own, because a provider can revoke a token that two clusters use.',
   'setup.root.blocked': 'The node cannot open its ports until you run this on the host as root:',
   'setup.root.floating': 'The node cannot hold the floating address until you run this on the host as root:',
   'setup.root.later': 'A floating address or a port below 1024 requires one command on the host, as root, after the setup:',

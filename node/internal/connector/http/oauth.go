@@ -50,7 +50,11 @@ func rejectsToken(r response) bool {
 // credentialFailure is the error of a request whose credentials are unavailable.
 func (h *link) credentialFailure(err error) *service.Error {
 	if failed, ok := errors.AsType[*connector.StepError](err); ok {
-		return h.fail(http.StatusBadGateway, service.CodeOutgoing, failed.Error(), map[string]any{"sent": false, "step": string(failed.Step)})
+		e := h.fail(http.StatusBadGateway, service.CodeOutgoing, failed.Error(), map[string]any{"sent": false, "step": string(failed.Step)})
+		if cause := connector.Classify(failed); cause != nil && cause.Params["security"] != "" { // such as a missing sign-in
+			e.Diagnosis = cause
+		}
+		return e
 	}
 	return &service.Error{
 		Code: service.CodeOutDown, Status: http.StatusServiceUnavailable, Cause: err, Details: map[string]any{"connection": h.name},

@@ -17,7 +17,7 @@ const repairPoll = 2 * time.Second
 func loginPause(err error) time.Duration {
 	cause := failure.Classify(err)
 	needsSignIn := cause.Is(base.CauseConsentMissing) || cause.Is(base.CauseConsentOutdated) || cause.Is(base.CauseConsentRevoked)
-	if needsSignIn || connector.IsLoginRejected(err) {
+	if needsSignIn || cause.Is(base.CauseRefreshTokenCopied) || connector.IsLoginRejected(err) {
 		return repairPoll
 	}
 	return 0

@@ -31,6 +31,9 @@ const (
 	readTimeout = 10 * time.Second
 )
 
+// PartDatabases is the part of a backup that has the SQLite databases of services. A test restore does not store it.
+const PartDatabases = "databases"
+
 // ErrNoSpace means that a test restore was skipped to protect the disk's reserve.
 var ErrNoSpace = errors.New("too little disk space")
 
@@ -45,7 +48,7 @@ type Archiver interface {
 	// TestRestore restores a backup whose parts have unpacked bytes, checks the result and removes
 	// it. It returns [ErrNoSpace] if that would use the disk's reserve.
 	TestRestore(ctx context.Context, passphrase string, r io.Reader, unpacked int64) error
-	// CleanUp removes what an interrupted test restore has left.
+	// CleanUp removes what an interrupted backup or test restore has left.
 	CleanUp() error
 }
 
@@ -136,7 +139,7 @@ func (m *Manager) definitions() []odb.Named[*odb.BackupSpec] {
 // Run performs due and requested runs, one at a time, until ctx is canceled.
 func (m *Manager) Run(ctx context.Context) error {
 	if err := m.cfg.Archiver.CleanUp(); err != nil {
-		m.log.WarnContext(ctx, "cannot remove the files of an interrupted test restore", "error", err)
+		m.log.WarnContext(ctx, "cannot remove the files of an interrupted backup or test restore", "error", err)
 	}
 	for ctx.Err() == nil {
 		timer := time.NewTimer(m.runDue(ctx))

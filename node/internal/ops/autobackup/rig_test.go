@@ -214,6 +214,7 @@ type archiver struct {
 
 	duration   atomic.Int64 // of a write
 	incomplete atomic.Bool
+	nodeIsDown atomic.Bool
 	testError  atomic.Pointer[error]
 }
 
@@ -232,7 +233,11 @@ func (a *archiver) Write(ctx context.Context, passphrase, by string, w io.Writer
 	if err := out.Part("odb", func(w io.Writer) error { return json.NewEncoder(w).Encode(manifest) }); err != nil {
 		return backup.Summary{}, err
 	}
-	return out.Close(7)
+	sum, err := out.Close(7)
+	if a.nodeIsDown.Load() {
+		sum.OmittedDatabases = "the databases of node b are missing"
+	}
+	return sum, err
 }
 
 func (a *archiver) Verify(ctx context.Context, passphrase string, r io.Reader) (missing []odb.Package, err error) {

@@ -161,6 +161,9 @@ func (r *run) writeVerified(ctx context.Context, name string) error {
 		return r.to.failed("verify", name, err)
 	}
 	r.Last, last.At, last.Local = last, r.m.cfg.Now(), r.m.isLocal(r.schedule)
+	if sum.OmittedDatabases != "" {
+		r.Last.Warning = describe(fmt.Errorf("SQLite databases are missing, so no older file was deleted: %s", sum.OmittedDatabases))
+	}
 	if len(missing) > 0 {
 		r.Last.Warning = describe(fmt.Errorf("service code is missing, so no older file was deleted; redeploy %s", odb.LostCode(missing)))
 	}
@@ -168,7 +171,9 @@ func (r *run) writeVerified(ctx context.Context, name string) error {
 	r.Running.Phase = api.BackupPruning // the file no longer counts as unverified
 	r.DefinitionVersion, r.Unpacked = r.Version, 0
 	for _, part := range sum.Parts {
-		r.Unpacked += part.Bytes
+		if part.Name != PartDatabases {
+			r.Unpacked += part.Bytes
+		}
 	}
 	if err := r.m.cfg.Archiver.Record(ctx, sum, written.N); err != nil {
 		r.m.log.WarnContext(ctx, "backup verified, but cannot record it in the ODB", "schedule", r.Name, "error", err)

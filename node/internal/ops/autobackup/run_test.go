@@ -116,6 +116,7 @@ func TestOlderFilesRemainAfterAProblem(t *testing.T) {
 		"permission denied":          func(r *rig) { r.vault.set(faults{refuseDeletes: true}) },
 		"does not list the new file": func(r *rig) { r.vault.set(faults{hideNew: true}) },
 		"service code is missing":    func(r *rig) { r.archiver.incomplete.Store(true) },
+		"databases of node b":        func(r *rig) { r.archiver.nodeIsDown.Store(true) },
 	} {
 		inCluster(t, manual+`"keep":1`, func(r *rig) {
 			first := r.run().Last.File
@@ -126,6 +127,7 @@ func TestOlderFilesRemainAfterAProblem(t *testing.T) {
 			}
 			r.vault.set(faults{})
 			r.archiver.incomplete.Store(false)
+			r.archiver.nodeIsDown.Store(false)
 			s = r.run()
 			if r.wantFiles(s.Last.File); s.Last.Warning != "" {
 				r.t.Errorf("the warning %q remains", s.Last.Warning)

@@ -40,7 +40,7 @@ type state struct {
 	Unverified []int64 `json:"unverified,omitempty"` // the stamps of files that failed runs may have left
 
 	DefinitionVersion int64 `json:"version,omitempty"`  // with which Last was written
-	Unpacked          int64 `json:"unpacked,omitempty"` // the total size of the parts of Last
+	Unpacked          int64 `json:"unpacked,omitempty"` // the total size of the parts of Last that a test restore stores
 }
 
 // schedule is a definition with its state.

@@ -62,6 +62,9 @@ type Trailer struct {
 type Summary struct {
 	Manifest
 	Trailer
+
+	// OmittedDatabases says which SQLite databases the backup lacks, and why. The code that writes or reads the parts sets it.
+	OmittedDatabases string `json:"omitted_databases,omitempty"`
 }
 
 var partName = regexp.MustCompile(`^[a-z][a-z0-9._-]{0,39}$`)

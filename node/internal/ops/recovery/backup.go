@@ -9,15 +9,18 @@ import (
 	"io"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -34,6 +37,7 @@ type backupJob struct {
 	cfg        config.Config
 	store      Store
 	keyValues  exporter
+	databases  databaseSources
 	passphrase string
 	by         string // account; empty: made while the node was stopped
 	version    string // of this program
@@ -65,7 +69,14 @@ func (j backupJob) write(ctx context.Context, w io.Writer) (backup.Summary, erro
 	if err != nil {
 		return backup.Summary{}, err
 	}
-	revision, err := j.parts(ctx, out, keys)
+	revision, err := j.stateParts(ctx, out)
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	omitted, err := j.databasesPart(ctx, out, manifest)
+	if err == nil {
+		err = j.keyParts(out, keys)
+	}
 	if err != nil {
 		return backup.Summary{}, err
 	}
@@ -73,6 +84,7 @@ func (j backupJob) write(ctx context.Context, w io.Writer) (backup.Summary, erro
 	if err != nil {
 		return backup.Summary{}, err
 	}
+	sum.OmittedDatabases = omitted.String()
 	if f, ok := w.(interface{ Flush() error }); ok { // what is not sent is no backup yet
 		if err := f.Flush(); err != nil {
 			return backup.Summary{}, err
@@ -100,6 +112,13 @@ func (j backupJob) manifest(ctx context.Context, keys keyFiles) (backup.Manifest
 	if j.keyValues != nil {
 		names = []string{partSettings, partKV, partODB}
 	}
+	withDatabases, err := j.mayIncludeDatabases(ctx)
+	if err != nil {
+		return backup.Manifest{}, err
+	}
+	if withDatabases {
+		names = append(names, partDatabases)
+	}
 	return backup.Manifest{
 		Cluster: j.cfg.Cluster, CA: ca.Fingerprint(), MadeAt: time.Now().UTC().Truncate(time.Millisecond), By: j.by,
 		Node: j.cfg.Name, Version: j.version, ODBKind: info.Kind, Schema: info.Schema,
@@ -107,9 +126,8 @@ func (j backupJob) manifest(ctx context.Context, keys keyFiles) (backup.Manifest
 	}, nil
 }
 
-// parts writes every part and returns the revision of the ODB in it. The keys
-// come after the ODB, so that the ring has every key that the ODB needs.
-func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFiles) (int64, error) {
+// stateParts writes the settings, ctx.kv and the ODB, and returns the ODB's revision.
+func (j backupJob) stateParts(ctx context.Context, out *backup.Writer) (int64, error) {
 	err := out.Part(partSettings, func(w io.Writer) error { return json.NewEncoder(w).Encode(carried(j.cfg, j.paused)) })
 	if err == nil && j.keyValues != nil { // before the ODB: a restore can remove a file, but cannot empty a database again
 		err = out.Part(partKV, func(w io.Writer) error { return j.keyValues(ctx, w) })
@@ -123,15 +141,30 @@ func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFile
 		dump, err = j.store.Dump(ctx, w, nil)
 		return err
 	})
-	if err != nil {
-		return 0, err
+	return dump.Revision, err
+}
+
+// databasesPart comes after the ODB, so that a message that is processed in between is repeated after a restore, and not lost.
+func (j backupJob) databasesPart(ctx context.Context, out *backup.Writer, manifest backup.Manifest) (omitted omissions, err error) {
+	if slices.Contains(manifest.Names, partDatabases) {
+		err = out.Part(partDatabases, func(w io.Writer) (err error) {
+			omitted, err = j.writeDatabases(ctx, w)
+			return err
+		})
+	} else if j.usesSQLite(ctx) {
+		omitted = omissions{"none are included until every member has completed its upgrade, so that the previous release can restore the backup"}
 	}
+	return omitted, err
+}
+
+// keyParts come after the ODB, so that the ring has every key that the ODB needs.
+func (j backupJob) keyParts(out *backup.Writer, before keyFiles) error {
 	keys, err := readKeyFiles(j.cfg.Dir)
 	if err != nil {
-		return 0, fmt.Errorf("back up the keys: %w", err)
+		return fmt.Errorf("back up the keys: %w", err)
 	}
 	if !keys.follows(before) {
-		return 0, odb.Errorf(odb.Conflict, "back up the keys", "", "the keys changed during the backup; run the backup again")
+		return odb.Errorf(odb.Conflict, "back up the keys", "", "the keys changed during the backup; run the backup again")
 	}
 	for _, name := range keys.names() {
 		err := out.Part(name, func(w io.Writer) error {
@@ -139,15 +172,17 @@ func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFile
 			return err
 		})
 		if err != nil {
-			return 0, err
+			return err
 		}
 	}
-	return dump.Revision, nil
+	return nil
 }
 
 // setLastBackup remembers a backup of so many bytes in the ODB; 0: that is not known.
 func setLastBackup(ctx context.Context, store odb.Store, sum backup.Summary, bytes int64) error {
-	return record.LastBackup.Save(ctx, store, api.LastBackup{At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes})
+	return record.LastBackup.Save(ctx, store, api.LastBackup{
+		At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes, OmittedDatabases: sum.OmittedDatabases,
+	})
 }
 
 // LastBackup tells of the last backup that the ODB remembers; nil when there was none.
@@ -201,6 +236,7 @@ func BackupStopped(ctx context.Context, cfg StoppedConfig, w io.Writer) (backup.
 		cfg: settings, store: store, passphrase: cfg.Passphrase, version: cfg.Version, log: cmp.Or(cfg.Log, slog.Default()),
 	}
 	job.keyValues = job.stoppedKeyValues(ctx)
+	job.databases = stoppedSources(store)
 	job.paused = mayBePaused(ctx, settings, store)
 	sum, err := job.write(ctx, w)
 	if err == nil {
@@ -216,6 +252,8 @@ type Running struct {
 	Settings config.Config
 	Store    Store
 	Redis    *kv.Store
+	Nodes    *peer.Nodes
+	Gate     func() feature.Gate
 	// PutBack gives the ODB the code that it lacks and a node has.
 	PutBack func(ctx context.Context) error
 	// CheckSource returns an error if this node's copy of the ODB must not be backed up.
@@ -243,6 +281,7 @@ func (n Running) prepare(ctx context.Context, passphrase, by string) backupJob {
 		n.Log.WarnContext(ctx, "cannot restore missing packages to the ODB before backup", "error", err)
 	}
 	job := backupJob{cfg: n.Settings, store: n.Store, passphrase: passphrase, by: by, version: n.Version, log: n.Log}
+	job.databases = databaseSources{gate: n.Gate(), nodes: n.Nodes}
 	job.paused = n.Paused != nil && n.Paused()
 	if n.Redis.Exportable() {
 		job.keyValues = n.Redis.Export
@@ -252,7 +291,7 @@ func (n Running) prepare(ctx context.Context, passphrase, by string) backupJob {
 
 // ShownBackup is a summary as the API shows it.
 func ShownBackup(sum backup.Summary) api.Backup {
-	out := api.Backup{Cluster: sum.Cluster, MadeAt: sum.MadeAt, Revision: sum.Revision}
+	out := api.Backup{Cluster: sum.Cluster, MadeAt: sum.MadeAt, Revision: sum.Revision, OmittedDatabases: sum.OmittedDatabases}
 	for _, p := range sum.Parts {
 		out.Parts = append(out.Parts, api.BackupPart{Name: p.Name, Bytes: p.Bytes, SHA256: p.SHA256})
 	}

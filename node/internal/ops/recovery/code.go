@@ -18,12 +18,17 @@ import (
 // in it and the code that its services need and that is not.
 func Verify(ctx context.Context, src io.Reader, passphrase string) (backup.Summary, []odb.Package, error) {
 	var lost []odb.Package
+	var omitted omissions
 	sum, err := backup.Read(ctx, src, passphrase, func(name string, content io.Reader) (err error) {
-		if name == partODB {
+		switch name {
+		case partODB:
 			lost, err = sqldb.MissingCode(content)
+		case partDatabases:
+			_, omitted, err = listDatabases(content)
 		}
 		return err
 	})
+	sum.OmittedDatabases = omitted.String()
 	return sum, lost, err
 }
 

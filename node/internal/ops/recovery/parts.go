@@ -12,18 +12,20 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb/hostfs"
 )
 
 // Parts of a backup that are no files.
 const (
-	partSettings = "settings"
-	partODB      = "odb"
-	partKV       = "kv" // optional
+	partSettings  = "settings"
+	partODB       = "odb"
+	partKV        = "kv"                     // optional
+	partDatabases = autobackup.PartDatabases // optional
 )
 
-// maxSmallPart bounds every part but the ODB and the key/value data: they are kept in memory.
+// maxSmallPart bounds every part but the ODB, the key/value data and the databases: they are kept in memory.
 const maxSmallPart = 1 << 20
 
 // keyPart is a file of a node's folder that belongs to the cluster. All that a
@@ -133,7 +135,7 @@ func readCarried(text []byte) (carriedSettings, error) {
 // checkParts refuses a backup that lacks something or has more than this program
 // can restore: half a restore is none.
 func checkParts(names []string) error {
-	known := []string{partSettings, partODB, partKV}
+	known := []string{partSettings, partODB, partKV, partDatabases}
 	for _, p := range keyParts() {
 		known = append(known, p.name)
 		if p.required && !slices.Contains(names, p.name) {

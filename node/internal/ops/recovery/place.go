@@ -38,14 +38,22 @@ func (r *restorer) bringODB(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = r.fill(ctx, store)
-	if err == nil {
-		err = r.pause(ctx, store)
-	}
-	if err == nil {
-		err = r.standAlone(ctx, store, identity)
-	}
+	err = r.prepareODB(ctx, store, identity)
 	return errors.Join(err, store.Close()) //nolint:contextcheck // closing has no context
+}
+
+// prepareODB loads the backup's ODB, and adapts it to the restored node.
+func (r *restorer) prepareODB(ctx context.Context, store *sqldb.DB, identity *cluster.Identity) error {
+	if err := r.fill(ctx, store); err != nil {
+		return err
+	}
+	if err := r.pause(ctx, store); err != nil {
+		return err
+	}
+	if err := r.detachGrants(ctx, store); err != nil {
+		return err
+	}
+	return r.standAlone(ctx, store, identity)
 }
 
 // beginGroup has the restored node keep the ODB itself; others that join get replicas.
@@ -64,13 +72,7 @@ func (r *restorer) beginGroup(ctx context.Context, identity *cluster.Identity) e
 	if err != nil {
 		return err
 	}
-	err = r.fill(ctx, group.ODB())
-	if err == nil {
-		err = r.pause(ctx, group.ODB())
-	}
-	if err == nil {
-		err = r.standAlone(ctx, group.ODB(), identity)
-	}
+	err = r.prepareODB(ctx, group.ODB(), identity)
 	if err == nil {
 		r.made.group = place
 		err = group.Settle(ctx)

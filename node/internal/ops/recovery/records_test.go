@@ -24,6 +24,17 @@ const backedUpValue = `{"from":"backup"}`
 
 func sampleName(d record.Declaration) string { return strings.Replace(d.Name, "*", "1", 1) }
 
+// sampleEntry is the entry of a cursor in the backup. A restore interprets those of OAuth 2.
+func sampleEntry(d record.Declaration) odb.CursorEntry {
+	switch d.Name {
+	case record.OAuthGrant.Name():
+		return odb.CursorEntry{Key: "grant", Value: []byte(`{"origin":"backup"}`)}
+	case record.OriginalTokens.Name():
+		return odb.CursorEntry{Key: "state", Value: []byte(`["earlier"]`)}
+	}
+	return odb.CursorEntry{Key: "state", Value: []byte(backedUpValue)}
+}
+
 func dsnIn(dir string) string { return "sqlite:" + filepath.Join(dir, "records.sqlite") }
 
 // openRecords opens an ODB with the key ring of a data directory.
@@ -52,7 +63,7 @@ func backUpAllRecords(t *testing.T) string {
 		case record.KindMark:
 			err = db.SetMark(ctx, sampleName(d), backedUpValue)
 		case record.KindCursor:
-			err = cursors.WriteCursor(ctx, sampleName(d), fence, []odb.CursorEntry{{Key: "state", Value: []byte(backedUpValue)}})
+			err = cursors.WriteCursor(ctx, sampleName(d), fence, []odb.CursorEntry{sampleEntry(d)})
 		case record.KindLease:
 			_, err = db.TakeLease(ctx, sampleName(d), "test", time.Hour)
 		}
@@ -89,6 +100,9 @@ func observedTreatment(t *testing.T, db *sqldb.DB, cursors odb.Cursors, d record
 		value, raw = mark.Value, []byte(mark.Value)
 	case record.KindCursor:
 		entries, err := cursors.ReadCursor(t.Context(), sampleName(d), "", 10)
+		if err == nil && len(entries) == 0 {
+			return record.Cleared
+		}
 		if len(entries) != 1 {
 			t.Fatalf("cursor %s has %d entries, %v; want 1", d.Name, len(entries), err)
 		}
@@ -100,7 +114,7 @@ func observedTreatment(t *testing.T, db *sqldb.DB, cursors odb.Cursors, d record
 		t.Errorf("%s %s is encrypted: %t, want %t", d.Kind, d.Name, encrypted, d.Encrypted)
 	}
 	switch value {
-	case backedUpValue:
+	case backedUpValue, string(sampleEntry(d).Value):
 		return record.Retained
 	case "{}":
 		return record.Cleared
@@ -112,18 +126,21 @@ func observedTreatment(t *testing.T, db *sqldb.DB, cursors odb.Cursors, d record
 func TestRestoreTreatsRecordsAsDeclared(t *testing.T) {
 	t.Parallel()
 	file := backUpAllRecords(t)
-	for paused, conditional := range map[bool]record.OnRestore{false: record.Retained, true: record.Replaced} {
+	for paused, conditional := range map[bool]map[record.OnRestore]record.OnRestore{ // the paused cluster is a test copy
+		false: {record.ReplacedIfPaused: record.Retained, record.ReplacedInCopy: record.Retained, record.ClearedInCopy: record.Retained},
+		true:  {record.ReplacedIfPaused: record.Replaced, record.ReplacedInCopy: record.Replaced, record.ClearedInCopy: record.Cleared},
+	} {
 		dir, dsn := filepath.Join(t.TempDir(), "node"), dsnIn(t.TempDir())
 		_, err := Restore(t.Context(), RestoreConfig{
-			File: file, Passphrase: "p", Dir: dir, Values: map[string]string{"odb": dsn}, Paused: paused,
+			File: file, Passphrase: "p", Dir: dir, Values: map[string]string{"odb": dsn}, Paused: paused, ReplaceCluster: !paused,
 			Env: func(string) (string, bool) { return "", false }, Log: slog.New(slog.DiscardHandler),
 		})
 		check(t, err)
 		db, cursors := openRecords(t, dir, dsn)
 		for _, d := range record.All() {
-			want := d.Restore
-			if want == record.ReplacedIfPaused {
-				want = conditional
+			want, isConditional := conditional[d.Restore]
+			if !isConditional {
+				want = d.Restore
 			}
 			if got := observedTreatment(t, db, cursors, d); got != want {
 				t.Errorf("paused %t: %s %s has the treatment %d, want %d", paused, d.Kind, d.Name, got, want)

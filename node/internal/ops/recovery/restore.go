@@ -35,11 +35,13 @@ type RestoreConfig struct {
 	Dir        string            // the node's folder; made when it is missing, must be empty of a node
 	Values     map[string]string // settings to write to node.toml, by key; they win over the backup's
 	Env        func(string) (string, bool)
-	Progress   func(read, total int64) // told of the bytes read, of two passes; may be nil
+	Progress   func(read, total int64) // may be nil
 	Log        *slog.Logger            // nil means slog.Default()
 
 	Paused       bool // implied by the backup of a paused cluster
 	StartTunnels bool // exempts tunnels from the pause
+	// ReplaceCluster says that the original is gone. Otherwise the result is a test copy, without its refresh tokens.
+	ReplaceCluster bool
 }
 
 // Restored says what a restore has made.
@@ -53,7 +55,9 @@ type Restored struct {
 	// FloatingAddress is the floating_address of the backup's node. It is not set on this one.
 	FloatingAddress string
 	Paused          bool
-	PausedRuns      int64 // of workflows; they are paused even if the cluster is not
+	PausedRuns      int64    // of workflows; they are paused even if the cluster is not
+	SignIns         []string // the security definitions whose refresh tokens a test copy does not use
+	Databases       []RestoredDatabase
 }
 
 // PausedRunsNote tells the user what to do about the paused workflow runs.
@@ -74,7 +78,7 @@ func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
 	return Restored{
 		Backup: r.sum, Config: r.settings, CA: filepath.Join(r.settings.Dir, datadir.CACert), TrafficTLS: r.carried.TrafficTLS,
 		Missing: r.missing, KeyValues: slices.Contains(r.sum.Names, partKV), FloatingAddress: r.carried.FloatingAddress, Paused: r.paused,
-		PausedRuns: r.pausedRuns,
+		PausedRuns: r.pausedRuns, SignIns: r.signIns, Databases: r.restoredDatabases,
 	}, nil
 }
 
@@ -94,6 +98,11 @@ type restorer struct {
 	paused   bool
 
 	pausedRuns int64
+	signIns    []string
+
+	databases         []database // in the backup
+	restoredDatabases []RestoredDatabase
+	rereads           int64 // completed passes after the first
 }
 
 // check reads the whole backup and the settings and makes nothing.
@@ -106,10 +115,14 @@ func (r *restorer) check(ctx context.Context) error {
 		return fmt.Errorf("restore into %s: the directory already contains a node; choose another with --dir", dir)
 	}
 	small := keyFiles{}
-	r.sum, err = r.pass(ctx, 0, func(name string, content io.Reader) (err error) {
+	var omitted omissions
+	firstHalf := func(read, _ int64) int64 { return read }
+	r.sum, err = r.pass(ctx, firstHalf, func(name string, content io.Reader) (err error) {
 		switch name {
 		case partODB: // not kept
 			r.missing, err = sqldb.MissingCode(content)
+		case partDatabases:
+			r.databases, omitted, err = listDatabases(content)
 		case partKV:
 		default:
 			small[name], err = readSmall(content)
@@ -128,12 +141,27 @@ func (r *restorer) check(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read backup %s: %w", r.cfg.File, err)
 	}
-	r.keys = small
+	r.keys, r.sum.OmittedDatabases = small, omitted.String()
 	return r.settle(dir)
 }
 
-// pass reads the backup once.
-func (r *restorer) pass(ctx context.Context, number int64, each func(string, io.Reader) error) (backup.Summary, error) {
+// reread reads the backup again, and fails if it differs. These passes share the second half of the progress.
+func (r *restorer) reread(ctx context.Context, each func(string, io.Reader) error) error {
+	passes := int64(1)
+	if len(r.databases) > 0 {
+		passes++
+	}
+	secondHalf := func(read, size int64) int64 { return size + (r.rereads*size+read)/passes }
+	sum, err := r.pass(ctx, secondHalf, each)
+	r.rereads++
+	if err == nil && fmt.Sprint(sum.Manifest, sum.Trailer) != fmt.Sprint(r.sum.Manifest, r.sum.Trailer) {
+		return errors.New("the file changed while it was being read")
+	}
+	return err
+}
+
+// pass reads the backup once. progress maps the bytes read to a range of twice the file's size.
+func (r *restorer) pass(ctx context.Context, progress func(read, size int64) int64, each func(string, io.Reader) error) (backup.Summary, error) {
 	f, err := os.Open(r.cfg.File)
 	if err != nil {
 		return backup.Summary{}, err
@@ -143,9 +171,9 @@ func (r *restorer) pass(ctx context.Context, number int64, each func(string, io.
 	if err != nil {
 		return backup.Summary{}, err
 	}
-	read := backup.Counter{N: number * info.Size()}
+	var read backup.Counter
 	if r.cfg.Progress != nil {
-		read.Tell = func(n int64) { r.cfg.Progress(n, 2*info.Size()) }
+		read.Tell = func(n int64) { r.cfg.Progress(progress(n, info.Size()), 2*info.Size()) }
 	}
 	return r.opener.Read(ctx, io.TeeReader(f, &read), each)
 }
@@ -201,6 +229,9 @@ func (r *restorer) make(ctx context.Context) error {
 	if err := r.writeKeys(); err != nil {
 		return err
 	}
+	if err := r.restoreDatabases(ctx); err != nil {
+		return err
+	}
 	if err := r.bringODB(ctx); err != nil {
 		return err
 	}
@@ -243,7 +274,7 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 	if r.begun.Filled {
 		return nil
 	}
-	sum, err := r.pass(ctx, 1, func(name string, content io.Reader) error {
+	err := r.reread(ctx, func(name string, content io.Reader) error {
 		switch name {
 		case partODB:
 			_, err := store.Restore(ctx, content, nil)
@@ -253,10 +284,7 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 		}
 		return nil
 	})
-	switch {
-	case err == nil && fmt.Sprint(sum) != fmt.Sprint(r.sum):
-		err = errors.New("the file changed while it was being read")
-	case odb.KindOf(err) == odb.Conflict && r.begun.again:
+	if odb.KindOf(err) == odb.Conflict && r.begun.again {
 		err = fmt.Errorf("%w. An interrupted restore may have written to this database; if so, drop its tables or specify another --odb", err)
 	}
 	if err == nil {

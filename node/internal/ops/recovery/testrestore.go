@@ -31,22 +31,26 @@ const restoreGrowth = 3
 // TestRestore implements autobackup.Archiver. It restores the ODB and ctx.kv into a temporary
 // directory, and checks the keys in memory. It starts no node.
 func (n Running) TestRestore(ctx context.Context, passphrase string, r io.Reader, unpacked int64) error {
-	if err := n.CleanUp(); err != nil {
+	dir := filepath.Join(n.Settings.Dir, datadir.RestoreTest)
+	if err := hostfs.RemoveAll(dir); err != nil {
 		return err
 	}
 	if err := checkSpace(diskspace.Of(n.Settings.Dir), restoreGrowth*unpacked); err != nil {
 		return err
 	}
-	t := testRestore{dir: filepath.Join(n.Settings.Dir, datadir.RestoreTest), small: keyFiles{}, log: slog.New(slog.DiscardHandler)}
+	t := testRestore{dir: dir, small: keyFiles{}, log: slog.New(slog.DiscardHandler)}
 	if err := os.MkdirAll(t.dir, 0o700); err != nil {
 		return err
 	}
-	return errors.Join(t.run(ctx, passphrase, r), n.CleanUp())
+	return errors.Join(t.run(ctx, passphrase, r), hostfs.RemoveAll(dir))
 }
 
 // CleanUp implements autobackup.Archiver.
 func (n Running) CleanUp() error {
-	return hostfs.RemoveAll(filepath.Join(n.Settings.Dir, datadir.RestoreTest))
+	return errors.Join(
+		hostfs.RemoveAll(filepath.Join(n.Settings.Dir, datadir.RestoreTest)),
+		hostfs.RemoveAll(filepath.Join(n.Settings.Dir, datadir.BackupCopies)),
+	)
 }
 
 // checkSpace fails if needed bytes would use the reserve of the ODB: 5% of the disk, between 8 and
@@ -75,6 +79,9 @@ func (t *testRestore) run(ctx context.Context, passphrase string, r io.Reader) e
 			return t.restoreODB(ctx, content)
 		case partKV:
 			return t.restoreKeyValues(ctx, content)
+		case partDatabases:
+			_, _, err = listDatabases(content)
+			return err
 		}
 		t.small[name], err = readSmall(content)
 		return err

@@ -90,7 +90,8 @@ func (s *Server) restore(ctx context.Context, in client.Setup, values map[string
 		return nil, errors.New("no backup has been uploaded to the host")
 	}
 	done, err := recovery.Restore(ctx, recovery.RestoreConfig{
-		File: file, Passphrase: in.Passphrase, Paused: in.Paused, StartTunnels: in.StartTunnels, Dir: s.cfg.Dir, Values: values, Env: s.cfg.Env, Log: s.cfg.Log,
+		File: file, Passphrase: in.Passphrase, Paused: in.Paused, StartTunnels: in.StartTunnels, ReplaceCluster: in.ReplaceCluster,
+		Dir: s.cfg.Dir, Values: values, Env: s.cfg.Env, Log: s.cfg.Log,
 		Progress: func(read, total int64) {
 			s.progress.Store(&client.SetupProgress{Action: in.Action, Percent: int(100 * read / max(total, 1))})
 		},
@@ -104,6 +105,10 @@ func (s *Server) restore(ctx context.Context, in client.Setup, values map[string
 	if done.PausedRuns > 0 {
 		warnings = append(warnings, done.PausedRunsNote())
 	}
+	if len(done.SignIns) > 0 {
+		warnings = append(warnings, done.SignInNote())
+	}
+	warnings = append(warnings, done.DatabaseNotes()...)
 	if len(done.Missing) > 0 {
 		warnings = append(warnings, "The backup is missing code, so these services will not run until they are redeployed: "+odb.LostCode(done.Missing)+".")
 	}

@@ -28,6 +28,8 @@ func validateRequest(in client.Setup) error {
 		return errors.New("a join token is required for a join, and only for a join")
 	case in.Paused && in.Action != client.SetupRestore, in.StartTunnels && !in.Paused:
 		return errors.New("paused applies only to a restore, and start_tunnels only with paused")
+	case in.ReplaceCluster && in.Action != client.SetupRestore:
+		return errors.New("replace_cluster applies only to a restore")
 	case (in.Action == client.SetupRestore) != (in.Passphrase != ""):
 		return errors.New("a passphrase is required for a restore, and only for a restore")
 	case in.Password != "" && in.Action != client.SetupInit:

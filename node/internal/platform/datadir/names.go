@@ -28,7 +28,8 @@ const (
 	Outcomes = Data + "/outcomes" // records of device writes and results that the ODB does not have yet
 	Readings = Data + "/readings" // buffered readings of devices, and their gaps
 
-	RestoreTest = Data + "/restore-test" // exists only during the test restore of a scheduled backup
+	RestoreTest  = Data + "/restore-test"  // exists only during the test restore of a scheduled backup
+	BackupCopies = Data + "/backup-copies" // of the SQLite databases that a running backup is reading
 )
 
 // The files in a node's folder, beside the settings and a database of its own.

@@ -76,6 +76,8 @@ func (s *source) refresh(ctx context.Context, old string, finish func(grant, err
 	configured, err := s.secret("/refresh_token", s.def.S.RefreshToken)
 	if s.usesConsent() { // without the lock, so that waiting for a sign-in writes nothing to the ODB
 		_, err = s.usableConsent(ctx)
+	} else if err == nil {
+		err = s.checkOwnToken(ctx, configured)
 	}
 	if err != nil {
 		finish(grant{}, err)

@@ -27,6 +27,10 @@ const (
 	Replaced
 	// ReplacedIfPaused is like Replaced if the restore pauses the cluster, and otherwise like Retained.
 	ReplacedIfPaused
+	// ClearedInCopy means that a test copy lacks the record. A restore that replaces the cluster retains it.
+	ClearedInCopy
+	// ReplacedInCopy is like Replaced for a test copy, and otherwise like Retained.
+	ReplacedInCopy
 	// Expired means that the lease is free, and that its next term is higher than any before. It applies to all leases.
 	Expired
 )

@@ -63,7 +63,9 @@ var (
 	// MergedSteps lists the completed steps of merging superseded replicas.
 	MergedSteps = cursor(Declaration{Name: "rejoin/merged", Owner: "ops/rejoin"})
 	// OAuthGrant holds the tokens of a security definition, by its ID.
-	OAuthGrant = cursor(Declaration{Name: "oauth/*", Owner: "platform/oauth", Rejoin: ReportedAsGrant})
+	OAuthGrant = cursor(Declaration{Name: "oauth/*", Owner: "platform/oauth", Restore: ClearedInCopy, Rejoin: ReportedAsGrant})
+	// OriginalTokens lists digests of the refresh tokens of the cluster of which this one is a test copy.
+	OriginalTokens = cursor(Declaration{Name: "original-tokens", Owner: "platform/oauth", Restore: ReplacedInCopy})
 	// IntegrationActivity holds the recent runs and the counts of each integration.
 	IntegrationActivity = cursor(Declaration{Name: "integration/activity", Owner: "runtime/ledger"})
 	// IntegrationInput holds a sample of each integration's changed input.
@@ -114,7 +116,7 @@ var (
 	KeyReplacementLease = lease(Declaration{Name: "key_replacement", Owner: "ops/keysync"})
 	// CoordinatorLease is held by the node that coordinates a rolling restart or an upgrade.
 	CoordinatorLease = lease(Declaration{Name: "rolling restart", Owner: "ops/rolling"})
-	// OAuthLease is held while a refresh token is in use, by the ID of its definition.
+	// OAuthLease is held while a refresh token is in use, by the ID of its definition. A restore holds it to write [OriginalTokens].
 	OAuthLease = lease(Declaration{Name: "lock/oauth/*", Owner: "platform/oauth"})
 	// AccountsLease orders the changes of accounts.
 	AccountsLease = lease(Declaration{Name: "accounts", Owner: "platform/secondfactor"})

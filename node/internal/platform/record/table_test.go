@@ -17,7 +17,7 @@ func TestStoredNames(t *testing.T) {
 			"retention,rolling_restart,rolling_restart_abort,schedule,schedule_asked,superseded_keys,upgrade_*,workflow_names_*",
 		record.KindCursor: "access/accounts,access/provisioning,access/spent,access/tokens,acme,arrival/*,channel-controls,channel/*," +
 			"cluster-pause,delivered-messages,integration/activity,integration/input,integration/memory/*,integration/mirror," +
-			"integration/progress/*,integration/writes/*,oauth/*,origins,purges,rejoin/merged," +
+			"integration/progress/*,integration/writes/*,oauth/*,original-tokens,origins,purges,rejoin/merged," +
 			"removed-buffers,secret-history,verifications",
 		record.KindLease: "accounts,acme/*,alerts,arrival/*,backups,channel/*,cluster-pause,credentials,cursor-renewal,delivered-messages,floating," +
 			"key_replacement,lock/*,lock/dead-letter/*,lock/integration/*,lock/integration/activity,lock/integration/memory/*," +

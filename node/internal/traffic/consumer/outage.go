@@ -164,7 +164,8 @@ func (m *Manager) watchConnection(ctx context.Context, o *outage) {
 // hasOwnDelay reports whether repeating a failed login does not contact the remote system each time.
 func hasOwnDelay(err error) bool {
 	cause := connector.Classify(err)
-	return connector.IsLoginRejected(err) || cause.Is(base.CauseConsentMissing) || cause.Is(base.CauseConsentRevoked) || cause.Is(base.CauseConsentOutdated)
+	needsSignIn := cause.Is(base.CauseConsentMissing) || cause.Is(base.CauseConsentRevoked) || cause.Is(base.CauseConsentOutdated)
+	return needsSignIn || cause.Is(base.CauseRefreshTokenCopied) || connector.IsLoginRejected(err)
 }
 
 // isUnreachable reports whether the error of a ping shows that a connection is down. An HTTP server that

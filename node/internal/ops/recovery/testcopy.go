@@ -1,0 +1,41 @@
+package recovery
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/oauth"
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/storage/durable"
+)
+
+// detachGrants takes the original's OAuth 2 refresh tokens from a test copy. Like pause, it is not part of fill.
+func (r *restorer) detachGrants(ctx context.Context, store stoppedStore) error {
+	if r.cfg.ReplaceCluster {
+		return nil
+	}
+	ring, err := security.OpenKeyring(filepath.Join(r.settings.Dir, datadir.SecretKeys))
+	if err != nil {
+		return err
+	}
+	sealer, err := security.NewSealer(security.SealerConfig{Keyring: ring})
+	if err != nil {
+		return err
+	}
+	cursors := durable.New(durable.Config{ODB: durable.FixedODB{Store: store}, Ring: ring})
+	r.signIns, err = oauth.TestCopy{Store: store, Cursors: cursors, Secrets: sealer}.Detach(ctx)
+	if err != nil {
+		return fmt.Errorf("remove the original's OAuth 2 tokens: %w", err)
+	}
+	return nil
+}
+
+// SignInNote tells the user what to do about [Restored.SignIns].
+func (r Restored) SignInNote() string {
+	return "This is a test copy, so it does not use the original's OAuth 2 refresh tokens. " +
+		"These security definitions need their own sign-in or a new refresh_token: " + strings.Join(r.SignIns, ", ") + ". " +
+		"If the original is gone, you can instead restore the backup again as its replacement."
+}
