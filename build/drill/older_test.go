@@ -13,7 +13,7 @@ import (
 const asyncRedisRelease = "ed36227"
 
 // latestRelease is the newest folder in build/released.
-const latestRelease = "e047736"
+const latestRelease = "8f45da4"
 
 // The release asyncRedisRelease repeats work of ctx.once whose error was wrapped, and has no file.batch or topics.
 func TestReleasedClusterIsUpgraded(t *testing.T) {

@@ -112,7 +112,7 @@ func unpack(t *testing.T, release, archive string) string {
 	}
 	dir := filepath.Join(root, "box")
 	appendSettings(t, dir, freePorts)
-	shiftMessages(t, dir, time.Since(history(t, release)[0].At)-time.Hour)
+	servePartners(t, dir)
 	return dir
 }
 
@@ -123,6 +123,7 @@ func appendSettings(t *testing.T, dir, lines string) {
 	}
 }
 
+// extract retains the modification times, because a file with another time starts a new run.
 func extract(archive, dir string) error {
 	f, err := os.Open(archive)
 	if err != nil {
@@ -149,15 +150,14 @@ func extract(archive, dir string) error {
 			continue
 		}
 		content, err := io.ReadAll(r)
-		if err := errors.Join(err, os.WriteFile(path, content, mode.Perm())); err != nil {
+		if err := errors.Join(err, os.WriteFile(path, content, mode.Perm()), os.Chtimes(path, time.Time{}, h.ModTime)); err != nil {
 			return err
 		}
 	}
 }
 
-// shiftMessages moves the stored messages in time, so that they never expire. The message log
-// follows the system clock, which a test cannot set. In format 1 a message's only timestamp
-// is its id: microseconds times 2048, plus a counter.
+// shiftMessages moves the stored messages in time, so that they have not expired today. In
+// format 1 a message's only timestamp is its id: microseconds times 2048, plus a counter.
 func shiftMessages(t *testing.T, dir string, by time.Duration) {
 	t.Helper()
 	for _, file := range testkit.Glob(t, dir, "data/messages/*.messages") {
@@ -254,19 +254,27 @@ func startAtReleaseDate(t *testing.T, release string, o nodetest.Options) *nodet
 // startRestored restores a released backup, and starts its node at [releaseDate].
 func startRestored(t *testing.T, release, backup string) *nodetest.Node {
 	t.Helper()
+	return startAtReleaseDate(t, release, nodetest.Options{Dir: restore(t, release, backup)})
+}
+
+// restore returns a new data directory with a released backup.
+func restore(t *testing.T, release, backup string) string {
+	t.Helper()
 	dir := filepath.Join(testkit.DataDir(t), "node")
 	must(t, releasekit.Restore(t.Context(), releasekit.RestoreConfig{
 		File: filepath.Join(release, backup), Passphrase: passphrase, Dir: dir, ReplaceCluster: true,
 		Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
 	}))
 	backdateRestore(t, dir, releaseDate(t, release))
-	return startAtReleaseDate(t, release, nodetest.Options{Dir: dir})
+	servePartners(t, dir)
+	return dir
 }
 
 // startToday starts a node on the released SQLite data directory with the system clock.
 func startToday(t *testing.T, release string) *nodetest.Node {
 	t.Helper()
-	dir := unpack(t, release, "box.tar.gz")
+	dir := unpack(t, release, sqliteBox)
+	shiftMessages(t, dir, time.Since(history(t, release)[0].At)-time.Hour)
 	// A node that last ran over a year ago distrusts the system clock for a minute.
 	if err := os.RemoveAll(filepath.Join(dir, "data", "clock.json")); err != nil {
 		t.Fatal(err)
@@ -282,7 +290,6 @@ func start(t *testing.T, release string, o nodetest.Options) *nodetest.Node {
 	if err := backdateBinary(); err != nil {
 		t.Fatalf("backdate the test binary: %v", err)
 	}
-	servePartners(t, o.Dir)
 	return nodetest.Start(t, o)
 }
 

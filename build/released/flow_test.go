@@ -62,10 +62,15 @@ func resumeRuns(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	for workflow, ids := range map[string][]string{"flow.order": {"w1", "w2", "p1", "u1"}, "flowpy.order": {"y1"}} {
 		for _, id := range ids {
-			awaitRun(t, n, workflow, id, "paused")
-			actOnRun(t, n, api.RunResume, workflow, id, api.WorkflowAction{ConfirmSteps: new(false)})
+			resumeRun(t, n, workflow, id)
 		}
 	}
+}
+
+func resumeRun(t *testing.T, n *nodetest.Node, workflow, id string) {
+	t.Helper()
+	awaitRun(t, n, workflow, id, "paused")
+	actOnRun(t, n, api.RunResume, workflow, id, api.WorkflowAction{ConfirmSteps: new(false)})
 }
 
 // checkFinishedRun reads the run that was done, and that expires.
@@ -127,13 +132,7 @@ func checkOutcomes(t *testing.T, n *nodetest.Node) {
 
 	disable := enable(t, n, "outgoing", "keep.meters", `"type":"modbus"`, `"type":"modbus","ping_every":"0s"`)
 	defer disable()
-	testkit.Succeeds(t, func() error {
-		status, err := n.API.Status(t.Context())
-		if err == nil && !status.Level {
-			return fmt.Errorf("the node has not applied revision %d", status.Revision)
-		}
-		return err
-	})
+	awaitLatestRevision(t, n)
 	settle(t, n, "flow.dose", "")
 	awaitKey(t, n, "flow:dosed", "[5]")
 }

@@ -273,22 +273,45 @@ func (c *comparison) alternatives(name string, was, is object) {
 // variants compares the rules that depend on a field's value, such as a channel's transport.
 // A released variant must not require a new field or forbid one that it allowed.
 func (c *comparison) variants(name string, was, is object) {
-	for _, old := range asList(was["allOf"]) {
-		for _, now := range asList(is["allOf"]) {
-			condition := at(old, "if", "properties")
-			if !reflect.DeepEqual(condition, at(now, "if", "properties")) {
-				continue
-			}
-			variant := fmt.Sprintf("%s with %v", name, condition)
-			required := slices.Concat(asList(was["required"]), asList(at(old, "then")["required"]))
-			c.required(variant, required, slices.Concat(asList(is["required"]), asList(at(now, "then")["required"]), requiredWithReleasedValues(was, is)))
-			for field := range at(was, "properties") {
-				if at(now, "then", "properties")[field] == false && at(old, "then", "properties")[field] != false {
-					c.fault("%s: the field %s is no longer allowed", variant, field)
-				}
+	for _, rule := range asList(was["allOf"]) {
+		condition := at(rule, "if", "properties")
+		old, _ := variantOf(was, condition)
+		now, found := variantOf(is, condition)
+		if !found {
+			continue
+		}
+		variant := fmt.Sprintf("%s with %v", name, condition)
+		c.required(variant, old.required, slices.Concat(now.required, requiredWithReleasedValues(was, is)))
+		for field := range at(was, "properties") {
+			if now.forbidden[field] && !old.forbidden[field] {
+				c.fault("%s: the field %s is no longer allowed", variant, field)
 			}
 		}
 	}
+}
+
+// variantRules are the rules of a schema under one condition.
+type variantRules struct {
+	required  []any
+	forbidden map[string]bool
+}
+
+// variantOf combines all rules with a condition, and reports whether there are any.
+func variantOf(schema, condition object) (rules variantRules, found bool) {
+	rules = variantRules{required: asList(schema["required"]), forbidden: map[string]bool{}}
+	for _, rule := range asList(schema["allOf"]) {
+		if !reflect.DeepEqual(condition, at(rule, "if", "properties")) {
+			continue
+		}
+		found = true
+		rules.required = slices.Concat(rules.required, asList(at(rule, "then")["required"]))
+		for field, allowed := range at(rule, "then", "properties") {
+			if allowed == false {
+				rules.forbidden[field] = true
+			}
+		}
+	}
+	return rules, found
 }
 
 // required: what clients send gets no new duty; what they read keeps what was promised.

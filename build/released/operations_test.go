@@ -125,23 +125,15 @@ func checkTCP(t *testing.T, n *nodetest.Node) {
 // checkModbus pings the released connection at a device that responds only as unit 3.
 func checkModbus(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	device, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	defer device.Close()
-	go func() {
-		for conn, err := device.Accept(); err == nil; conn, err = device.Accept() {
-			go func() {
-				defer conn.Close()
-				for request := make([]byte, 12); ; {
-					if _, err := io.ReadFull(conn, request); err != nil || request[6] != 3 {
-						return
-					}
-					_, _ = conn.Write([]byte{request[0], request[1], 0, 0, 0, 5, 3, request[7], 2, 0, 0}) // one register
-				}
-			}()
+	port := serveTCP(t, func(conn net.Conn) {
+		for request := make([]byte, 12); ; {
+			if _, err := io.ReadFull(conn, request); err != nil || request[6] != 3 {
+				return
+			}
+			_, _ = conn.Write([]byte{request[0], request[1], 0, 0, 0, 5, 3, request[7], 2, 0, 0}) // one register
 		}
-	}()
-	defer enable(t, n, "outgoing", "keep.plc", "18305", strconv.Itoa(device.Addr().(*net.TCPAddr).Port))()
+	})
+	defer enable(t, n, "outgoing", "keep.plc", "18305", strconv.Itoa(port))()
 	testkit.Succeeds(t, func() error {
 		ping, err := n.API.Ping(t.Context(), "keep.plc")
 		if err == nil && !ping.OK {

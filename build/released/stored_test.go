@@ -29,9 +29,9 @@ func TestDataDirectories(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	for _, release := range releases(t) {
-		archives := map[string]string{"sqlite": "box.tar.gz"}
+		archives := map[string]string{"sqlite": sqliteBox}
 		if release != firstRelease {
-			archives["replicated"] = "box-replicated.tar.gz"
+			archives["replicated"] = replicatedBox
 		}
 		for kind, archive := range archives {
 			t.Run(release+"/"+kind, func(t *testing.T) {
@@ -80,7 +80,7 @@ func TestDataDirectories(t *testing.T) {
 						checkNewBackup(t, n)
 					}
 					if hasPackage(release, "flow") {
-						checkMetric(t, n, lines(t, release, "metrics-on-use.txt")...)
+						checkMetric(t, n, slices.DeleteFunc(lines(t, release, "metrics-on-use.txt"), isPartnerMetric)...)
 					}
 					checkMetrics(t, n, release)
 				})
@@ -98,7 +98,7 @@ func TestBackup(t *testing.T) {
 		t.Run(release, func(t *testing.T) {
 			testkit.NoRerun(t)
 			t.Parallel()
-			n := startRestored(t, release, "cluster.sbx")
+			n := startRestored(t, release, backupFile)
 			checkDefinitions(t, n, release)
 			checkHistory(t, n, release)
 			checkServices(t, n)
@@ -384,12 +384,22 @@ func checkFileChannel(t *testing.T, n *nodetest.Node) {
 // deliverFile puts a file into the folder of a channel, and waits until it is processed.
 func deliverFile(t *testing.T, inbox, name, content string) {
 	t.Helper()
-	path := filepath.Join(inbox, name)
-	must(t, errors.Join(os.MkdirAll(inbox, 0o700), os.WriteFile(path+".part", []byte(content), 0o600), os.Rename(path+".part", path)))
+	putFile(t, inbox, name, content)
+	awaitDone(t, inbox, name)
+}
+
+func awaitDone(t *testing.T, inbox, name string) {
+	t.Helper()
 	testkit.Eventually(t, name+" is in the folder done", func() bool {
 		done := testkit.Glob(t, inbox, "done/*/"+name)
 		return len(done) == 1
 	})
+}
+
+func putFile(t *testing.T, inbox, name, content string) {
+	t.Helper()
+	path := filepath.Join(inbox, name)
+	must(t, errors.Join(os.MkdirAll(inbox, 0o700), os.WriteFile(path+".part", []byte(content), 0o600), os.Rename(path+".part", path)))
 }
 
 // checkResend finds the released failed message, removes the cause and resends it.
@@ -421,11 +431,16 @@ func checkResend(t *testing.T, n *nodetest.Node) {
 // redeploy deploys the released sources of a TypeScript package with today's compiler and SDK.
 func redeploy(t *testing.T, n *nodetest.Node, release, name string) {
 	t.Helper()
-	files := readTree(t, release, "testdata", name)
-	files["src/new-version.ts"] = []byte("export {};\n") // changes the package's hash
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage(name, files)}}); err != nil {
+	pkg := newVersion(name, readTree(t, release, "testdata", name))
+	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
 		t.Fatalf("deploy the released sources of %s: %v", name, err)
 	}
+}
+
+// newVersion adds a file to a package, so that its hash differs from the released one.
+func newVersion(name string, files map[string][]byte) client.Package {
+	files["src/new-version.ts"] = []byte("export {};\n")
+	return client.NewPackage(name, files)
 }
 
 // checkRedeploy calls the package keep after it was deployed again.
@@ -447,6 +462,11 @@ func backedUpLimit(release string) string {
 // processMetric exists only in a node that the command line started; TestGoServices checks it.
 const processMetric = "# TYPE signalbox_log_lost_lines_total counter"
 
+// partnerMetrics exist only after a token request and a failed call; TestSamples checks them.
+var partnerMetrics = []string{"# TYPE signalbox_oauth_token_requests_total counter", "# TYPE signalbox_outgoing_errors_total counter"}
+
+func isPartnerMetric(line string) bool { return slices.Contains(partnerMetrics, line) }
+
 // checkMetrics expects every released metric with its type. Call it last: most metrics
 // appear only after the first request, job run or message.
 func checkMetrics(t *testing.T, n *nodetest.Node, release string) {
@@ -456,8 +476,7 @@ func checkMetrics(t *testing.T, n *nodetest.Node, release string) {
 		t.Errorf("status without a token: %v, want 401", err)
 	}
 	want := slices.DeleteFunc(lines(t, release, "metrics.txt"), func(line string) bool {
-		// No test makes an outgoing call fail.
-		return !strings.HasPrefix(line, "# TYPE signalbox") || strings.Contains(line, "outgoing_errors") || line == processMetric || line == deadLetterMetric
+		return !strings.HasPrefix(line, "# TYPE signalbox") || isPartnerMetric(line) || line == processMetric || line == deadLetterMetric
 	})
 	checkMetric(t, n, want...)
 }
@@ -477,7 +496,7 @@ func checkMetric(t *testing.T, n *nodetest.Node, want ...string) {
 	})
 }
 
-// checkIntegrity verifies the checksums of the ODB and that the node reports no problem.
+// checkIntegrity verifies the checksums of the ODB and that the node reports only the problems of its samples.
 func checkIntegrity(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	if report, err := n.API.CheckODB(t.Context()); err != nil || report.Worst() == "fault" {
@@ -485,6 +504,7 @@ func checkIntegrity(t *testing.T, n *nodetest.Node) {
 	}
 	testkit.Succeeds(t, func() error {
 		problems, err := n.API.Problems(t.Context())
+		problems = slices.DeleteFunc(problems, isProblemOfSample)
 		if err == nil && len(problems) > 0 {
 			return fmt.Errorf("the node reports problems: %+v", problems)
 		}

@@ -1,0 +1,100 @@
+package released_test
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/rehearsals"
+)
+
+// The checks in this file continue the work of the packages family and desk.
+
+// checkChildRuns approves the second child of the run f1. The first has finished, and must not pay again.
+func checkChildRuns(t *testing.T, n *nodetest.Node, v variant) {
+	t.Helper()
+	open, err := n.API.WorkflowRuns(t.Context(), api.WorkflowQuery{Workflow: "family.line", State: "open"})
+	if err != nil || len(open.Items) != 1 {
+		t.Fatalf("the open children are %+v, %v, want one", open.Items, err)
+	}
+	child := open.Items[0].ID
+	if v.file == backupFile {
+		resumeRun(t, n, "family.line", child)
+		resumeRun(t, n, "family.payout", "f1")
+	}
+	awaitRun(t, n, "family.line", child, "waiting")
+	actOnRun(t, n, api.RunSignal, "family.line", child, api.WorkflowAction{Signal: "approved"})
+	const steps = `["pay A","pay B","close f1"]`
+	awaitResult(t, n, "family.payout", "f1", steps)
+	awaitKey(t, n, "family:done", steps)
+}
+
+// checkToolCall repeats the released MCP call, which returns its stored result, and makes a new one.
+func checkToolCall(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	for call := range slices.Chunk([]string{"r-1", `{"number":1}`, "r-2", `{"number":2}`}, 2) {
+		message := channels.ChannelMessage{
+			Tool:    "desk_ticket",
+			Content: fmt.Appendf(nil, `{"text":"no toner","request_id":%q}`, call[0]),
+			Headers: map[string]string{"X-Keep": "key-0123456789abcdef"},
+		}
+		sent, err := client.Call(t.Context(), n.API, channels.SendMessage, wire.NameAndBody[channels.ChannelMessage]{Name: "keep.agents", Body: message})
+		if err != nil || sent.Tool == nil || sent.Tool.Text != call[1] {
+			t.Errorf("the call %s returned %s, %v, want %s", call[0], sent.Response, err, call[1])
+		}
+	}
+	awaitKey(t, n, "desk:tickets", "2")
+}
+
+// checkConsent uses the released refresh token once. A new token_url would end the consent, so the partner is its proxy.
+func checkConsent(t *testing.T, n *nodetest.Node, p *partner) {
+	t.Helper()
+	update(t, n, "security", "keep-consent", object{"proxy": object{"url": p.url}})
+	update(t, n, "outgoing", "keep.office", object{"enabled": true, "url": p.url})
+	const want = `{"token":"Bearer next-access"}`
+	for range 2 {
+		if got, err := n.API.Invoke(t.Context(), "desk.me", nil, ""); err != nil || strings.TrimSpace(string(got.Body)) != want {
+			t.Errorf("desk.me returned %s, %v, want %s", got.Body, err, want)
+		}
+	}
+	p.expect(t, "/token ", "kept-refresh")
+}
+
+// checkPartnerMetrics makes a call fail. Call it after [checkConsent], which requests a token.
+func checkPartnerMetrics(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	update(t, n, "outgoing", "keep.office", object{"url": "http://" + testkit.Address(t)})
+	if got, err := n.API.Invoke(t.Context(), "desk.me", nil, ""); err == nil {
+		t.Errorf("desk.me returned %s without its partner", got.Body)
+	}
+	checkMetric(t, n, partnerMetrics...)
+}
+
+// checkRehearsal rehearses a discount on the samples of keep.quote, whose quantities are 1, 2 and 30.
+func checkRehearsal(t *testing.T, n *nodetest.Node, release string) {
+	t.Helper()
+	files := readTree(t, release, "testdata", "desk")
+	files["desk.ts"] = bytes.Replace(files["desk.ts"], []byte("* 5"), []byte("* (order.quantity > 10 ? 4 : 5)"), 1)
+	request := rehearsals.Request{Packages: []client.Package{client.NewPackage("desk", files)}}
+	r, err := client.Call(t.Context(), n.API, rehearsals.StartRehearsal, wire.Body[rehearsals.Request]{Body: request})
+	must(t, err)
+	id := rehearsals.IDInput{ID: r.ID}
+	testkit.Eventually(t, "the rehearsal has finished", func() bool {
+		r, err = client.Call(t.Context(), n.API, rehearsals.ShowRehearsal, id)
+		return err == nil && r.State == rehearsals.Finished
+	})
+	if r.Counts != (rehearsals.Counts{Equal: 2, Different: 1}) || len(r.Differences) != 1 {
+		t.Fatalf("the rehearsal is %+v, want two equal samples and a different one", r)
+	}
+	if example := r.Differences[0].Example; string(example.Before) != "150" || string(example.After) != "120" {
+		t.Errorf("the total changes from %s to %s, want 150 and 120", example.Before, example.After)
+	}
+}

@@ -1,0 +1,115 @@
+package released_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+)
+
+// interruptedFolder is a release's fixture of a node that was killed during the runs of two jobs. It also has
+// incomplete mails and automatic certificates.
+const interruptedFolder = "interrupted"
+
+// TestInterruptedWork continues the samples in [interruptedFolder].
+func TestInterruptedWork(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	for _, release := range releasesWith(t, interruptedFolder) {
+		forEachVariant(t, filepath.Join(release, interruptedFolder), func(t *testing.T, v variant) {
+			p := startPartner(t)
+			dir := v.dataDirectory(t)
+			prepareWithoutScheduler(t, v, dir, func(n *nodetest.Node) {
+				checkDefinitions(t, n, v.fixture)
+				if v.redeployed {
+					regenerate(t, n, v.fixture, "notices", "reminders")
+				}
+				update(t, n, "outgoing", "keep.partner", object{"enabled": true, "url": p.url})
+				update(t, n, "outgoing", "keep.outbox", object{"enabled": true, "port": p.smtpPort})
+			})
+			n := startAtReleaseDate(t, v.fixture, nodetest.Options{Dir: dir})
+			checkMails(t, n, p, v)
+			checkStoredCertificate(t, n, v.fixture)
+			if v.file == backupFile { // the runs may have ended after the backup, so they are not repeated
+				awaitJobRun(t, n, "reminders", "unknown")
+				awaitJobRun(t, n, "nightly", "unknown")
+				return
+			}
+			checkIntegrationJob(t, n, p, v)
+			checkServiceJob(t, n, p)
+		})
+	}
+}
+
+// prepareWithoutScheduler runs a node that does not continue the runs of jobs, until prepare returns.
+func prepareWithoutScheduler(t *testing.T, v variant, dir string, prepare func(*nodetest.Node)) {
+	t.Helper()
+	settings := readFile(t, dir, "node.toml")
+	appendSettings(t, dir, "roles = \"server\"\n")
+	n := startAtReleaseDate(t, v.fixture, nodetest.Options{Dir: dir})
+	prepare(n)
+	must(t, n.Stop())
+	must(t, os.WriteFile(filepath.Join(dir, "node.toml"), settings, 0o600))
+}
+
+// checkMails decides the mails of notices. The server has confirmed N1, not confirmed N2 and N4, and rejected
+// one of the two recipients of N3.
+func checkMails(t *testing.T, n *nodetest.Node, p *partner, v variant) {
+	t.Helper()
+	unknown, err := n.API.OnceRecords(t.Context(), client.OnceQuery{Lost: true, Service: "notices.run"})
+	if err != nil || len(unknown.Items) != 2 {
+		t.Fatalf("the unknown outcomes are %+v, %v, want two", unknown.Items, err)
+	}
+	slices.SortFunc(unknown.Items, func(a, b client.OnceRecord) int { return a.At.Compare(b.At) })
+	_, err = n.API.SettleOnce(t.Context(), client.OnceDecision{Key: unknown.Items[0].Key})
+	must(t, err)
+	_, err = n.API.ReleaseOnce(t.Context(), client.OnceDecision{Key: unknown.Items[1].Key})
+	must(t, err)
+	resent := p.expect(t, "mail ", "Notice N4 to dan@example.com,desk@example.com")[0]
+	if first := releasedDelivery(t, v.fixture, "partner.log", resent.text); resent != first {
+		t.Errorf("the resent mail is %q, want %q", resent, first)
+	}
+
+	_, err = n.API.Resend(t.Context(), client.Resend{IDs: rejectedRecords(t, n, "notices.run", 1)})
+	must(t, err)
+	p.expect(t, "mail ", "Notice N3 to late@example.com")
+	rejectedRecords(t, n, "notices.run", 0)
+}
+
+// awaitJobRun waits until the only run of a job has a state.
+func awaitJobRun(t *testing.T, n *nodetest.Node, job, state string) {
+	t.Helper()
+	testkit.Succeeds(t, func() error {
+		runs, err := n.API.Runs(t.Context(), client.RunQuery{Job: job})
+		if err == nil && (len(runs.Items) != 1 || runs.Items[0].State != state) {
+			return fmt.Errorf("the runs of %s are %+v, want one that is %s", job, runs.Items, state)
+		}
+		return err
+	})
+}
+
+// checkIntegrationJob expects the run of reminders to continue at R3, whose request had no response.
+func checkIntegrationJob(t *testing.T, n *nodetest.Node, p *partner, v variant) {
+	t.Helper()
+	awaitJobRun(t, n, "reminders", "done")
+	log := "partner.log"
+	if v.file == replicatedBox {
+		log = "partner-replicated.log"
+	}
+	repeated := p.expect(t, "/reminders ", `{"no":"R3"}`, `{"no":"R4"}`, `{"no":"R5"}`)[0]
+	if first := releasedDelivery(t, v.fixture, log, repeated.text); repeated != first {
+		t.Errorf("the repeated request is %q, want %q", repeated, first)
+	}
+}
+
+// checkServiceJob expects one more attempt at the run of nightly, whose request had no response.
+func checkServiceJob(t *testing.T, n *nodetest.Node, p *partner) {
+	t.Helper()
+	awaitJobRun(t, n, "nightly", "done")
+	p.expect(t, "/nightly ", `{"no":"P1"}`)
+}
