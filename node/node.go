@@ -166,25 +166,28 @@ type Node struct {
 	workflows *workflow.Runner
 
 	identities *feature.Watch // whether all members identify requests in the same way
-	writeLogs  *feature.Watch // whether all members log the keys that integrations write
-	intake     *consumer.Manager
-	topics     *topics.Manager
-	registry   *service.Registry
-	tracer     *trace.Tracer
-	traces     *otlp.Exporter
-	invoker    *service.Invoker
-	work       drain.Tracker
-	engine     *quickjs.Engine
-	python     *python.Engine
-	deployer   *deploy.Deployer
-	services   *deploy.Manager
-	channels   *channel.Manager
-	balancer   *lb.Balancer
-	front      *front.Server // of the traffic port
-	access     *accesslog.Log
-	rec        *reconcile.Reconciler
-	limits     *limits.Manager
-	troubled   []troubled // the parts that count for the node's health
+
+	safeDefaults *feature.Watch // whether the upgrade is complete
+
+	writeLogs *feature.Watch // whether all members log the keys that integrations write
+	intake    *consumer.Manager
+	topics    *topics.Manager
+	registry  *service.Registry
+	tracer    *trace.Tracer
+	traces    *otlp.Exporter
+	invoker   *service.Invoker
+	work      drain.Tracker
+	engine    *quickjs.Engine
+	python    *python.Engine
+	deployer  *deploy.Deployer
+	services  *deploy.Manager
+	channels  *channel.Manager
+	balancer  *lb.Balancer
+	front     *front.Server // of the traffic port
+	access    *accesslog.Log
+	rec       *reconcile.Reconciler
+	limits    *limits.Manager
+	troubled  []troubled // the parts that count for the node's health
 
 	roster       *member.Roster
 	gossipKeys   *cluster.GossipKeys

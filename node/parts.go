@@ -58,6 +58,7 @@ func (n *Node) parts() []any {
 		n.floating,
 		n.figures,
 		n.identities,
+		n.safeDefaults,
 		n.writeLogs,
 		// What follows the configuration: masking, the rules for messages, then what is referred to before what refers to it.
 		n.secrets,

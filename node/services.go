@@ -116,12 +116,14 @@ func (n *Node) openStores() {
 		ContentRule:     func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
 		CheckToolResult: n.checkToolResult,
 	})
+	n.safeDefaults = &feature.Watch{Gate: n.features, Capability: feature.SafeDefaults}
 	n.topics = topics.New(topics.Config{
 		Node:          n.cfg.Name,
 		Store:         n.durable,
 		Leases:        n.store,
 		Peers:         n.peers,
 		IDExpiries:    n.store.MessageIDExpiries,
+		Mixed:         n.safeDefaults.Lacking,
 		Configuration: n.store,
 		Now:           n.clock.Now,
 		Log:           n.log,

@@ -38,6 +38,9 @@ type Publication struct {
 	Remember time.Duration
 	Delay    time.Duration
 	Body     []byte // opaque to the store; at most [MaxQueuedBody] bytes
+
+	// Digest optionally identifies the content, and is remembered with the ID. See [Enqueued.Conflict].
+	Digest string `json:",omitempty"`
 }
 
 // Limits of stored messages, in bytes.
@@ -58,6 +61,9 @@ type QueueLimit struct {
 type Enqueued struct {
 	Duplicate bool   // its ID is remembered; nothing was stored
 	Full      string // this queue has no capacity for it; nothing was stored or remembered
+
+	// Conflict replaces Duplicate if the ID is remembered with another digest. Both must have one.
+	Conflict bool `json:",omitempty"`
 }
 
 // QueueQuery selects the next messages of a queue.

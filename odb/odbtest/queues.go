@@ -21,6 +21,7 @@ func durableTests() map[string]func(*testing.T, *world) {
 		"queues/life of a message":      queueLife,
 		"queues/capacity":               queueCapacity,
 		"queues/deduplication":          deduplication,
+		"queues/digests":                digests,
 		"queues/uneven batch":           unevenBatch,
 		"queues/delay and purge":        delayAndPurge,
 		"queues/move":                   moveQueue,
@@ -187,6 +188,26 @@ func deduplication(t *testing.T, d *durable) {
 		t.Error("an ID was forgotten")
 	}
 	d.counts("q", 7, 0, 7)
+}
+
+func digests(t *testing.T, d *durable) {
+	with := func(id, digest string) odb.Publication {
+		p := publication("x", "q")
+		p.ID, p.Digest, p.Remember = id, digest, time.Hour
+		return p
+	}
+	duplicate, conflict := odb.Enqueued{Duplicate: true}, odb.Enqueued{Conflict: true}
+	full := with("full", "1")
+	full.Queues[0].MaxMessages = 1
+	got := d.publish(with("a", "1"), with("a", "2"), with("a", "1"), with("plain", ""), full)
+	if want := []odb.Enqueued{{}, conflict, duplicate, {}, {Full: "q"}}; !slices.Equal(got, want) {
+		t.Errorf("in one transaction: got %+v, want %+v", got, want)
+	}
+	got = d.publish(with("a", "2"), with("a", "1"), with("a", ""), with("plain", "1"), with("plain", "2"), with("full", "2"), with("full", "1"))
+	if want := []odb.Enqueued{conflict, duplicate, duplicate, duplicate, duplicate, {}, conflict}; !slices.Equal(got, want) {
+		t.Errorf("in a later one: got %+v, want %+v", got, want)
+	}
+	d.counts("q", 3, 0, 3)
 }
 
 // unevenBatch publishes a number of messages that needs each size of a multi-row insert.

@@ -13,7 +13,7 @@ import (
 // newestFormat is the newest command format version that this release supports; a replica stops at
 // a command with a newer format. Each command is logged with the format that introduced it, so
 // older releases can still apply the commands that they know.
-const newestFormat = 7
+const newestFormat = 8
 
 // messageCommandSet holds the commands for stored messages, by name. They need at least command format 2.
 var messageCommandSet = messageCommands()
@@ -21,6 +21,8 @@ var messageCommandSet = messageCommands()
 // formatOf returns the format version that introduced the named command.
 func formatOf(name string) int {
 	switch {
+	case name == publishDigestsCommand:
+		return 8
 	case name == changeWorkflowsCommand, name == pruneWorkflowsCommand, name == pauseWorkflowsCommand:
 		return 7
 	case name == importIDsCommand:

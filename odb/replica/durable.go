@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"slices"
 
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica/comparison"
@@ -16,6 +17,10 @@ var (
 // moveMessagesCommand is the name of the command that moves messages between queues, the only
 // command of format 3.
 const moveMessagesCommand = "move messages"
+
+// publishDigestsCommand is the name under which publications with a digest are logged. Format 8 introduced it,
+// because an older replica would ignore the digests and store other rows.
+const publishDigestsCommand = "publish messages with digests"
 
 // The arguments and results of the replicated commands for stored messages ([odb.Durable]). The type and
 // field names are stored in the Raft log.
@@ -47,14 +52,16 @@ type (
 )
 
 // messageCommands returns the replicated commands for message queues, dead letters, cursors and stored
-// payloads, by name. Command formats 2 and 3 introduced them.
+// payloads, by name.
 func messageCommands() map[string]commandFunc {
 	counted := func(n int, err error) (affected, error) { return affected{n}, err }
+	publish := commandWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Publication]) (list[odb.Enqueued], error) {
+		all, err := db.Enqueue(ctx, a.All)
+		return list[odb.Enqueued]{all}, err
+	})
 	return map[string]commandFunc{
-		"publish messages": commandWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Publication]) (list[odb.Enqueued], error) {
-			all, err := db.Enqueue(ctx, a.All)
-			return list[odb.Enqueued]{all}, err
-		}),
+		"publish messages":    publish,
+		publishDigestsCommand: publish,
 		"settle messages": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Settlement]) error {
 			return db.SettleQueued(ctx, a.All)
 		}),
@@ -115,7 +122,11 @@ func (s *Store) Enqueue(ctx context.Context, publications []odb.Publication) ([]
 	if err := sqldb.CheckPublications(publications); err != nil || len(publications) == 0 {
 		return nil, err
 	}
-	out, err := submitMessageCommand[list[odb.Enqueued]](ctx, s, "publish messages", "", list[odb.Publication]{publications})
+	name := "publish messages"
+	if slices.ContainsFunc(publications, func(p odb.Publication) bool { return p.Digest != "" }) {
+		name = publishDigestsCommand
+	}
+	out, err := submitMessageCommand[list[odb.Enqueued]](ctx, s, name, "", list[odb.Publication]{publications})
 	return out.All, err
 }
 

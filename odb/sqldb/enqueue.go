@@ -21,14 +21,15 @@ func (db *DB) Enqueue(ctx context.Context, publications []odb.Publication) ([]od
 		return nil, err
 	}
 	outcomes := make([]odb.Enqueued, len(publications))
-	var names, ids []string
-	for _, p := range publications {
+	ids := make([]storedIDs, len(publications))
+	var names, wanted []string
+	for i, p := range publications {
 		for _, q := range p.Queues {
 			names = append(names, q.Queue)
 		}
-		ids = append(ids, messageID(p))
+		ids[i] = storedIDsOf(p)
+		wanted = append(wanted, ids[i].all()...)
 	}
-	wanted := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return id == "" })
 	if len(names)+len(wanted) == 0 {
 		return outcomes, nil
 	}
@@ -89,6 +90,25 @@ func messageID(p odb.Publication) string {
 	return hex.EncodeToString(sum[:16])
 }
 
+// storedIDs are the rows by which a publication is remembered. They are written together and expire together.
+type storedIDs struct {
+	id        string // empty if the publication is not deduplicated
+	hasDigest string // distinguishes an ID with another digest from one with none
+	digest    string
+}
+
+func storedIDsOf(p odb.Publication) storedIDs {
+	s := storedIDs{id: messageID(p)}
+	if s.id != "" && p.Digest != "" {
+		s.hasDigest, s.digest = HashDigest(s.id, p.Digest)
+	}
+	return s
+}
+
+func (s storedIDs) all() []string {
+	return slices.DeleteFunc([]string{s.id, s.hasDigest, s.digest}, func(id string) bool { return id == "" })
+}
+
 // messageIDs returns the expiry times of those IDs that are stored.
 func (t *durableTx) messageIDs(ids []string) (map[string]int64, error) {
 	found := map[string]int64{}
@@ -114,9 +134,15 @@ type enqueuer struct {
 	small, large, delayed [][]any           // new rows
 }
 
-func (e *enqueuer) add(p odb.Publication, id string) odb.Enqueued {
-	if _, added := e.added[id]; added || e.remembered[id] > e.now {
-		return odb.Enqueued{Duplicate: true}
+func (e *enqueuer) remembers(id string) bool {
+	_, added := e.added[id]
+	return added || e.remembered[id] > e.now
+}
+
+func (e *enqueuer) add(p odb.Publication, ids storedIDs) odb.Enqueued {
+	if e.remembers(ids.id) {
+		conflict := e.remembers(ids.hasDigest) && !e.remembers(ids.digest)
+		return odb.Enqueued{Duplicate: !conflict, Conflict: conflict}
 	}
 	size := int64(len(p.Body))
 	for _, limit := range p.Queues {
@@ -124,7 +150,7 @@ func (e *enqueuer) add(p odb.Publication, id string) odb.Enqueued {
 			return odb.Enqueued{Full: limit.Queue}
 		}
 	}
-	if id != "" {
+	for _, id := range ids.all() {
 		e.added[id] = e.now + p.Remember.Microseconds()
 	}
 	body := e.bytes(p.Body)

@@ -21,6 +21,13 @@ func HashMessageID(topic, id string) string {
 	return messageID(odb.Publication{Topic: topic, ID: id, Remember: 1})
 }
 
+// HashDigest returns the hashes that are stored together with an ID's hash if its publication has a digest: one
+// that is the same for every digest, and one for this digest.
+func HashDigest(idHash, digest string) (hasDigest, thisDigest string) {
+	const namespace = "\x00digest" // not a valid topic
+	return HashMessageID(namespace, idHash), HashMessageID(namespace, idHash+digest)
+}
+
 // FindMessageIDs returns the expiry times of the hashes that are stored and have not expired.
 func (db *DB) FindMessageIDs(ctx context.Context, hashes []string) (found map[string]int64, err error) {
 	err = db.lookDurable(ctx, "read deduplication IDs", "", func(t *durableTx) error {

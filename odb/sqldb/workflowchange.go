@@ -126,7 +126,7 @@ func (w *workflowWriter) add(c odb.WorkflowChange, old workflowRow) {
 func (w *workflowWriter) schedule(c odb.WorkflowChange, old workflowRow) workflowRow {
 	timer := workflowRow{seq: 1} // without a queue, it moves with every time step
 	if c.Wake != nil && len(c.Wake.Queues) > 0 {
-		w.wakes.add(*c.Wake, "")
+		w.wakes.add(*c.Wake, storedIDs{})
 		timer.queue.String = c.Wake.Queues[0].Queue
 		timer.seq = w.wakes.queues[timer.queue.String].published
 	}

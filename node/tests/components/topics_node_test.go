@@ -203,6 +203,7 @@ spec: {type: basic, username: bob, password: other-password}
 	if first.Duplicate || repeated != (client.Published{ID: first.ID, Duplicate: true}) || other.Duplicate || other.ID == first.ID {
 		t.Errorf("got %+v, then %+v, and for another caller %+v", first, repeated, other)
 	}
+	post("ann", `{"n":9}`, 422, "Idempotency-Key", "k")
 	check := func(got report, id string) {
 		t.Helper()
 		if got.Message.ID != id || got.HTTP == nil || got.User == nil {

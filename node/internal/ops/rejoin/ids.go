@@ -61,14 +61,29 @@ func (m *merger) mergeIDs(ctx context.Context) error {
 	}
 }
 
-// acceptedTwice reports whether each ODB has accepted a message with this ID. An equal expiry shows that the
-// current one has only imported the ID.
-func (m *merger) acceptedTwice(ctx context.Context, topic, id string) (bool, error) {
-	hash := sqldb.HashMessageID(topic, id)
-	old, err := m.old.FindMessageIDs(ctx, []string{hash})
+// acceptedTwice reports whether each ODB has accepted the message with this ID and digest. The digest can be empty.
+func (m *merger) acceptedTwice(ctx context.Context, topic, id, digest string) (bool, error) {
+	h := messageHashes{id: sqldb.HashMessageID(topic, id)}
+	h.hasDigest, h.digest = sqldb.HashDigest(h.id, digest)
+	hashes := []string{h.id, h.hasDigest, h.digest}
+	old, err := m.old.FindMessageIDs(ctx, hashes)
 	if err != nil || len(old) == 0 {
 		return false, err
 	}
-	current, err := m.findIDs(ctx, hash)
-	return len(current) > 0 && current[hash] != old[hash], err
+	current, err := m.findIDs(ctx, hashes...)
+	return h.inBoth(old, current), err
+}
+
+// messageHashes are those under which an ODB remembers a message; see [sqldb.HashDigest].
+type messageHashes struct{ id, hasDigest, digest string }
+
+// inBoth judges by the hashes' expiry times. Equal ones show that hashes were stored together, or that the current
+// ODB has only imported them.
+func (h messageHashes) inBoth(old, current map[string]int64) bool {
+	until := current[h.id]
+	if old[h.id] == 0 || until == 0 || until == old[h.id] {
+		return false
+	}
+	bothHaveDigests := old[h.digest] != 0 && current[h.hasDigest] == until
+	return !bothHaveDigests || current[h.digest] == until
 }

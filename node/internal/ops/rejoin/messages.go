@@ -132,7 +132,7 @@ func (g *messageMerge) planQueued(ctx context.Context, p odb.Payload) (step, err
 
 func (g *messageMerge) copyQueued(ctx context.Context, ref odb.PayloadRef, stored []byte, at time.Time) (counts, error) {
 	again := topics.Republication(ref.Name, stored)
-	if skip, err := g.isDuplicate(ctx, ref.Name, again.Topic, again.ID); err != nil || skip {
+	if skip, err := g.isDuplicate(ctx, ref.Name, again.Topic, again.ID, topics.StoredDigest(stored)); err != nil || skip {
 		return counts{duplicates: 1}, err
 	}
 	again.Delay = max(0, time.Until(time.UnixMicro(ref.Due)))
@@ -160,9 +160,9 @@ func (g *messageMerge) letterChannel(id string) string {
 	return id
 }
 
-// isDuplicate reports whether the same subscription of the current ODB has accepted the ID too. The topic is empty
-// if the message does not name one.
-func (g *messageMerge) isDuplicate(ctx context.Context, queue, topic, id string) (bool, error) {
+// isDuplicate reports whether the same subscription of the current ODB has accepted the message too. The topic is
+// empty if the message does not name one.
+func (g *messageMerge) isDuplicate(ctx context.Context, queue, topic, id, digest string) (bool, error) {
 	i := slices.IndexFunc(g.queues, func(q odb.QueueState) bool { return q.Queue == queue })
 	if i < 0 || g.letterChannel(queue) != queue {
 		return false, nil
@@ -170,7 +170,7 @@ func (g *messageMerge) isDuplicate(ctx context.Context, queue, topic, id string)
 	if subscribed := g.queues[i].Topic; topic == "" || strings.EqualFold(topic, subscribed) {
 		topic = subscribed
 	}
-	return g.acceptedTwice(ctx, topic, id)
+	return g.acceptedTwice(ctx, topic, id, digest)
 }
 
 func (g *messageMerge) planLetter(ctx context.Context, key string) (step, error) {
@@ -194,7 +194,11 @@ func (g *messageMerge) copyLetter(ctx context.Context, row odb.DeadLetter) (coun
 	}
 	meta, _ := d.Meta["topic"].(map[string]any)
 	topic, _ := meta["name"].(string)
-	if skip, err := g.isDuplicate(ctx, row.Channel, topic, d.ID); err != nil || skip {
+	var digest string
+	if d.Origin != nil {
+		digest = topics.RequestDigest(d.Body, d.Origin.HTTP)
+	}
+	if skip, err := g.isDuplicate(ctx, row.Channel, topic, d.ID, digest); err != nil || skip {
 		return counts{duplicates: 1}, err
 	}
 	row.Channel = g.letterChannel(row.Channel)

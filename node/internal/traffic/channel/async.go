@@ -4,19 +4,19 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
 // Backlog durably stores the service calls of asynchronous channels for later processing.
 type Backlog interface {
-	// DeferDelivery queues the call, and returns once it is durable. It ignores a call whose id, unless that is
-	// empty, the channel accepted within window. Its error is a [*service.Error].
-	DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, id string, window time.Duration) (api.Published, error)
+	// DeferDelivery queues the call, and returns once it is durable. It ignores a call whose key the channel has
+	// accepted, or rejects it if the digests differ. Its error is a [*service.Error].
+	DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, key topics.DeliveryKey) (api.Published, error)
 	// HasDelivery reports whether DeferDelivery would ignore id.
 	HasDelivery(ctx context.Context, channelID, id string) (bool, error)
 }
@@ -50,8 +50,7 @@ func (x *exchange) enqueue(ctx context.Context) {
 	if x.delivery.Key != "" && !x.checkUnclaimed(ctx) {
 		return
 	}
-	id, window := x.messageID()
-	stored, err := x.m.backlog.DeferDelivery(ctx, x.e.definition, &x.call, id, window)
+	stored, err := x.m.backlog.DeferDelivery(ctx, x.e.definition, &x.call, x.deliveryKey())
 	if err != nil {
 		p := x.serviceProblem(ctx, err)
 		x.traceError(p, service.AsError(err).Fault().Message)

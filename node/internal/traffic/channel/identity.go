@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 )
 
@@ -44,12 +45,26 @@ func (x *exchange) senderKey() (id string, window time.Duration) {
 		return x.delivery.Key, x.delivery.Window
 	}
 	window = x.e.spec.Topic.Deduplicate.Std()
-	key := strings.Trim(x.r.Header.Get("Idempotency-Key"), `"`) // clients send it with or without quotes
+	key := x.idempotencyKey()
 	if key == "" {
 		return "", window
 	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{x.e.id, x.user.Security, x.user.Name, x.r.Method, x.r.URL.Path, key}))
 	return hex.EncodeToString(sum[:16]), window
+}
+
+func (x *exchange) idempotencyKey() string {
+	return strings.Trim(x.r.Header.Get("Idempotency-Key"), `"`) // clients send it with or without quotes
+}
+
+// deliveryKey returns how the queue recognizes a repetition of an asynchronous request. Only an idempotency key
+// needs a digest: a webhook's ID is signed or includes the body, and the balancer repeats a request unchanged.
+func (x *exchange) deliveryKey() (key topics.DeliveryKey) {
+	key.ID, key.Window = x.messageID()
+	if x.delivery.Key == "" && x.idempotencyKey() != "" && key.Window > 0 {
+		key.Digest = topics.RequestDigest(x.call.Input, x.call.HTTP)
+	}
+	return key
 }
 
 // messageID returns the ID under which an asynchronous request is stored and deduplicated. It is "" if neither

@@ -47,7 +47,7 @@ func codes() []string {
 		service.CodeInternal, service.CodeTimeout, service.CodeInvalid, service.CodeOutput, service.CodeDisabled,
 		service.CodeBusy, service.CodeDepth, service.CodeMemory, service.CodeStack, service.CodeOutgoing,
 		service.CodeOutDown, service.CodeSQL, service.CodeSpoolFull,
-		topics.CodeFull, topics.CodeNoSubscription, topics.CodeUnavailable, topics.CodeOutcomeUnknown,
+		topics.CodeFull, topics.CodeNoSubscription, topics.CodeUnavailable, topics.CodeOutcomeUnknown, topics.CodeKeyReused,
 	}
 }
 
@@ -114,6 +114,7 @@ var told = map[string]struct {
 	service.CodeTooLarge:  {"the request, or data read or produced while processing it, exceeds a size limit", 0},
 
 	topics.CodeFull:           {"the message was not stored because the disk or the backlog is full; try again later", 5 * time.Second},
+	topics.CodeKeyReused:      {"the request was not stored because its Idempotency-Key was already used with another body or query; use a new key for each message", 0},
 	topics.CodeNoSubscription: {"the message was not stored because it has no recipient", 0},
 	topics.CodeUnavailable:    {"the message was not stored; try again later", 5 * time.Second},
 	topics.CodeOutcomeUnknown: {"the message may or may not have been stored; try again with the same idempotency key", time.Second},

@@ -51,7 +51,7 @@ func (g *generator) addRequest(operation object, r route, path odb.Pattern, inpu
 		}
 	}
 	if r.S.Async {
-		key := object{"type": "string", "description": "A repeated request with the same key is stored only once."}
+		key := object{"type": "string", "description": "A repeated request with the same key is stored only once. One with another body or query is rejected with 422."}
 		parameters = append(parameters, parameterObject("Idempotency-Key", "header", false, key))
 	}
 	if parameters != nil {

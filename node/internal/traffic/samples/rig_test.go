@@ -26,6 +26,7 @@ import (
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/internal/traffic/samples"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -198,7 +199,7 @@ type backlog struct {
 	ids sync.Map
 }
 
-func (b *backlog) DeferDelivery(_ context.Context, _ odb.Named[*odb.ChannelSpec], _ *service.Call, id string, _ time.Duration) (api.Published, error) {
-	_, duplicate := b.ids.LoadOrStore(id, nil)
-	return api.Published{ID: id, Duplicate: duplicate}, nil
+func (b *backlog) DeferDelivery(_ context.Context, _ odb.Named[*odb.ChannelSpec], _ *service.Call, key topics.DeliveryKey) (api.Published, error) {
+	_, duplicate := b.ids.LoadOrStore(key.ID, nil)
+	return api.Published{ID: key.ID, Duplicate: duplicate}, nil
 }

@@ -28,6 +28,8 @@ type header struct {
 	Type string         `json:"type,omitempty"`
 	Meta map[string]any `json:"meta,omitempty"`
 	connector.Origin
+
+	digest string // see [odb.Publication.Digest]; not part of the stored message
 }
 
 var errInvalidEnvelope = errors.New("the stored message is damaged or was written by a newer release")

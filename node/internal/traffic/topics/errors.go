@@ -17,6 +17,9 @@ const (
 	CodeOutcomeUnknown = "topic.outcome_unknown"
 )
 
+// CodeKeyReused is the code, with status 422, of a request whose [DeliveryKey] was accepted with other content.
+const CodeKeyReused = "idempotency_key_reused"
+
 // notStoredError returns the error for a message that was certainly not stored.
 func notStoredError(status int, code, format string, args ...any) *service.Error {
 	e := service.Errorf(status, code, format, args...)

@@ -160,13 +160,16 @@ func (m *Manager) awaitLatestConfig(ctx context.Context) error {
 }
 
 // DeferDelivery queues the request of an asynchronous HTTP channel for later processing, and returns its message
-// ID. It ignores a call whose id, unless that is empty, the channel accepted within window.
-func (m *Manager) DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, id string, window time.Duration) (api.Published, error) {
+// ID. It ignores a call whose key the channel has accepted, or fails with [CodeKeyReused] if the digests differ.
+func (m *Manager) DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, key DeliveryKey) (api.Published, error) {
 	span := c.Exchange.BeginOperation(trace.Root, channel.Name, opPublish)
 	h := &header{Origin: traceOriginOf(c, span)} //nolint:contextcheck // Lead only writes headers
-	h.ID, h.HTTP, h.User = id, c.HTTP, c.User
+	h.ID, h.HTTP, h.User = key.ID, c.HTTP, c.User
+	if m.cfg.Mixed == nil || !m.cfg.Mixed() {
+		h.digest = key.Digest
+	}
 	target := (&publishTarget{name: asyncChannelTopicPrefix + channel.ID}).add(channel)
-	target.dedupWindow = window
+	target.dedupWindow = key.Window
 	out, err := m.store(ctx, target, h, c.Input, 0)
 	c.Exchange.End(span, service.AsError(err).Fault())
 	return out, m.metrics.countRejected(err)
@@ -205,7 +208,7 @@ func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, b
 	}
 	p := odb.Publication{Topic: target.name, Queues: target.queues, Delay: delay}
 	if h.ID != "" {
-		p.ID, p.Remember = h.ID, target.dedupWindow
+		p.ID, p.Remember, p.Digest = h.ID, target.dedupWindow, h.digest
 	} else {
 		h.ID = odb.NewID()
 	}
@@ -218,6 +221,9 @@ func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, b
 	if err != nil {
 		m.recordDiskShortage(service.AsError(err).Cause, len(p.Body)*len(p.Queues))
 		return api.Published{}, err
+	}
+	if outcome.Conflict {
+		return api.Published{}, notStoredError(http.StatusUnprocessableEntity, CodeKeyReused, "the request was not stored because its Idempotency-Key was accepted with other content")
 	}
 	if q := m.routes.Load().clients.queues[outcome.Full]; q != nil {
 		return api.Published{}, notStoredError(http.StatusServiceUnavailable, CodeFull,

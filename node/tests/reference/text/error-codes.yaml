@@ -73,6 +73,9 @@
     - code: deduplication_unavailable
       status: [503]
       meaning: A signed webhook was not processed, because the ODB that detects duplicates is unavailable. Retry later.
+    - code: idempotency_key_reused
+      status: [422]
+      meaning: An asynchronous channel has accepted this `Idempotency-Key` with another body or query. The request was not stored. Use a new key for each message.
     - code: rate_limited
       status: [429]
       meaning: The channel's rate limit was exceeded. Retry after the time in `Retry-After`.
