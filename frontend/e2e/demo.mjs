@@ -31,6 +31,17 @@ export default async function demo(kit) {
       await look('demo-rows')
     })
     await demoRepairs(kit)
+    await step('the sample run links to the trace of its file', async () => {
+      await at('')
+      await page.getByRole('link', { name: 'Load a stock list' }).click()
+      await button('Run with the sample').click()
+      await button('Send').click()
+      await page.getByText('3 read, 3 written').waitFor()
+      await page.getByRole('link', { name: 'Show the trace' }).click()
+      await page.locator('.spans').getByRole('link', { name: 'demo.stock.load' }).waitFor()
+      await page.locator('.spans > li[data-kind="message"]').nth(1).waitFor() // the records, after the file
+      await look('demo-trace')
+    })
     await step('demo traffic starts from the overview and continues on another page', async () => {
       await at('')
       await button('Start traffic').click()

@@ -98,6 +98,7 @@ type MessageQuery struct {
 type Messages struct {
 	Items    []Message `json:"items"`
 	Next     string    `json:"next,omitempty" jsonschema:"value of after for the next page; absent on the last page"`
+	Reached  time.Time `json:"reached,omitzero" jsonschema:"with next: how far back the search has come; a page can be short or empty if its time has run out"`
 	Coverage Coverage  `json:"coverage"`
 
 	Scope *SearchScope `json:"scope,omitempty" jsonschema:"what a query with search or key could not cover"`

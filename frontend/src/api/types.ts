@@ -2906,6 +2906,8 @@ export interface Messages {
   items: Message[];
   /** value of after for the next page; absent on the last page */
   next?: string;
+  /** with next: how far back the search has come; a page can be short or empty if its time has run out */
+  reached?: string;
   coverage: Coverage;
   /** what a query with search or key could not cover */
   scope?: SearchScope;
@@ -6463,6 +6465,25 @@ export interface IntegrationRows {
   more?: boolean;
 }
 
+/** PositionReset says why a SQL channel has stopped: its table has new rows behind the saved position. */
+export interface PositionReset {
+  /** pass it to the decision, which then fails if another operator was first */
+  id: string;
+  table: string;
+  /** the position up to which the channel has read */
+  saved: string;
+  /** the highest position before it rose again; absent if the table was empty */
+  fell_to?: string;
+}
+
+/** PositionDecision says where a channel resumes after a [PositionReset]. */
+export interface PositionDecision {
+  /** from the to-do list */
+  id: string;
+  /** start: deliver all rows of the table; saved: skip the rows up to the saved position */
+  from: string;
+}
+
 /** ChannelMessage is a request, a file or a topic's message. */
 export interface ChannelMessage {
   /** the body or the file; at most 10 MiB */
@@ -6853,7 +6874,7 @@ export interface TodoGap {
 export interface TodoItem {
   /** the same in every list that has the item */
   id: string;
-  /** approval, outcome, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others */
+  /** approval, outcome, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others */
   kind: string;
   /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
   subject: string;
@@ -6884,6 +6905,8 @@ export interface TodoItem {
   restored?: boolean;
   /** parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them */
   not_deployed?: boolean;
+  /** only for position_reset */
+  position?: PositionReset;
   /** approval, parked_run, failed_runs and paused: up to 20 of the runs */
   runs?: TodoRun[];
   /** outcome: the oldest 20 */
@@ -7015,7 +7038,7 @@ export interface OdbProblem {
   reason: string;
 }
 
-/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `unless` ("body=mcp": not required with that value of that field), `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same object with which a merge treats it as one value. Some tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. `rank` sorts a field from 1 to 9, where required fields have 2 and others 5; `beside` names the field whose row it shares; `types` limits what is offered for a `ref` (see suitableTypes). */
+/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `unless` ("body=mcp": not required with that value of that field), `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). `default_if` ("type=imap:5m") is another default for one value of an earlier field. `was` is the default of the previous release, if it differed; see [EncodeLike]. Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same object with which a merge treats it as one value. Some tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. `rank` sorts a field from 1 to 9, where required fields have 2 and others 5; `beside` names the field whose row it shares; `types` limits what is offered for a `ref` (see suitableTypes). */
 export interface Field {
   name: string;
   title: string;
@@ -7184,6 +7207,7 @@ export const CauseCode = {
   ClusterPaused: "cluster_paused",
   Operator: "operator",
   PauseAfter: "pause_after",
+  PositionReset: "position_reset",
   JobFailures: "job_failures",
   ChangedInput: "changed_input",
   RestoredRun: "restored_run",

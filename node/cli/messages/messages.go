@@ -123,11 +123,11 @@ trace".`,
 	return cmd
 }
 
-// list returns one page. For unresolved messages it follows short pages, so that an empty result
+// list returns one page. It continues a search whose time has run out, so that an empty result
 // means that there are none.
 func list(ctx context.Context, c *client.Client, q client.MessageQuery) (client.Messages, error) {
 	all, err := c.Messages(ctx, q)
-	for want := q.Limit; err == nil && q.Unresolved && all.Next != "" && len(all.Items) < want; {
+	for want := q.Limit; err == nil && all.Next != "" && len(all.Items) < want; {
 		var page client.Messages
 		q.After, q.Limit = all.Next, want-len(all.Items)
 		page, err = c.Messages(ctx, q)

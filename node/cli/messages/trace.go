@@ -141,7 +141,7 @@ func showSpans(o *screen.Screen, t client.Trace) {
 			rows = append(rows, screen.Row(
 				screen.Styled(screen.StyleIf(s.Code != "", screen.Red), strings.Repeat("  ", depth)+label(s)), s.Node, screen.Millis(after), screen.Millis(s.TookMS), screen.OrDash(cmp.Or(s.Place, s.Code)),
 			))
-			if depth < 40 {
+			if s.ID != "" && depth < 40 { // the empty ID is the parent of the roots
 				add(s.ID, depth+1)
 			}
 		}

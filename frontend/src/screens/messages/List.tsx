@@ -1,6 +1,6 @@
 // Everything that came through, the newest first: live or paused, filtered by the servers,
 // with what is chosen sent again.
-import { Button } from '@mantine/core'
+import { Button, Loader } from '@mantine/core'
 import { useMemo, useState } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, Message, MessageQuery } from '../../api/types'
@@ -11,7 +11,7 @@ import { messagesAt, traceAt } from '../../shared/router/behind'
 import { href, replace } from '../../shared/router/router'
 import { Missing } from '../../shared/ui/Missing'
 import { Blank, Shown } from '../../shared/ui/states'
-import { number, t, timeAs, took } from '../../text'
+import { number, t, time, timeAs, took } from '../../text'
 import { Gone } from './Gone'
 import { Discard } from '../../shared/messages/Discard'
 import { filterOf, isOpen, optionsOf, wantedOf } from '../../shared/messages/filter'
@@ -32,7 +32,7 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
   const filter = filterOf(query)
   const [live, setLive] = useState(true)
   const [action, setAction] = useState<Action>()
-  const { list, restart } = useMessages(cluster, filter, live)
+  const { list, searching, showOlder, stop, restart } = useMessages(cluster, filter, live)
   const { hasNextPage, isFetchingNextPage } = list
   const rows = useMemo(() => list.data?.pages.flatMap((page) => page.items) ?? [], [list.data])
   const idOf = useMemo(() => rowIDs(rows), [rows])
@@ -46,7 +46,7 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
   }
   const older = () => {
     setLive(false)
-    void list.fetchNextPage()
+    showOlder()
   }
   const selected = (picked: Message[], clear: () => void) => <Selected picked={picked} start={(next) => setAction({ ...next, done: clear })} />
   // What comes while they are sent is not among them.
@@ -63,16 +63,17 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
           <div className="filling">
             <Missing coverage={pages[0]?.coverage} />
             <Gone coverage={pages[0]?.coverage} />
-            <Scope scope={pages[0]?.scope} empty={rows.length === 0} />
+            <Scope scope={pages[0]?.scope} empty={rows.length === 0 && !searching} />
+            {searching && <Progress reached={pages.at(-1)?.reached} onStop={stop} />}
             <DataTable
               name="messages" rowHeight={40} label={t('place.messages')} rows={rows} columns={columns} id={idOf} text={() => ''} open={(row) => traceAt(cluster.id, row.cid, { message: row.id })}
               found={t(hasNextPage ? 'messages.newest' : 'messages.all', { n: rows.length })}
-              empty={<Empty cluster={cluster} filtered={filtered} more={hasNextPage} />}
+              empty={<Empty cluster={cluster} filtered={filtered} more={hasNextPage} searching={searching} />}
               {...(sends && { selected })}
             />
             {(hasNextPage || (sends && rows.length > 0)) && (
               <div className="row wrap below">
-                {hasNextPage && <Button variant="default" loading={isFetchingNextPage} onClick={older}>{t('messages.older')}</Button>}
+                {hasNextPage && !searching && <Button variant="default" loading={isFetchingNextPage} onClick={older}>{t('messages.older')}</Button>}
                 {sends && (hasNextPage || rows.some((row) => !row.run)) && <Button variant="subtle" color="gray" onClick={all}>{t('messages.sendAll')}</Button>}
               </div>
             )}
@@ -84,8 +85,19 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
   )
 }
 
-/** With `more`, the search ran out of time before it reached the oldest messages. */
-function Empty({ cluster, filtered, more }: { cluster: Cluster; filtered: boolean; more: boolean }) {
+function Progress({ reached, onStop }: { reached: string | undefined; onStop: () => void }) {
+  return (
+    <div className="row wrap" role="status">
+      <Loader size="xs" aria-hidden />
+      <span>{reached ? t('messages.searching.reached', { time: time(reached) }) : t('messages.searching')}</span>
+      <Button variant="subtle" color="gray" onClick={onStop}>{t('messages.searching.stop')}</Button>
+    </div>
+  )
+}
+
+/** With `more`, the search has not reached the oldest messages. */
+function Empty({ cluster, filtered, more, searching }: { cluster: Cluster; filtered: boolean; more: boolean; searching: boolean }) {
+  if (searching) return <Blank title={t('messages.nothingYet')} />
   if (more) return <Blank title={t('messages.nothingYet')}><p className="quiet">{t('messages.nothingYet.help')}</p></Blank>
   if (!filtered) return <Blank title={t('messages.empty')}><p className="quiet">{t('messages.empty.help')}</p><a href={href(['c', cluster.id, 'd', 'channel'])}>{t('kinds.many.channel')}</a></Blank>
   return <Blank title={t('messages.nothing')}><p className="quiet">{t('messages.nothing.help')}</p><Button variant="default" onClick={() => replace(messagesAt(cluster.id))}>{t('list.reset')}</Button></Blank>

@@ -29,7 +29,8 @@ async function open(address: string, answers: Record<string, unknown>, role = 'o
     if (typeof init?.body === 'string') posted.push(JSON.parse(init.body))
     const path = input.replace(/^.*\/v1\//, '')
     asked.push(path)
-    const found = answers[path.split('?')[0] ?? '']
+    const found = answers[path] ?? answers[path.split('?')[0] ?? '']
+    if (found instanceof Promise) return found.then((late) => Response.json(late))
     if (found) return Promise.resolve(Response.json(found))
     return Promise.resolve(/^(messages|trace)/.test(path) ? Response.json({ code: 'not_found', detail: 'there is no such address' }, { status: 404 }) : Response.json({ items: [] }))
   })
@@ -52,6 +53,19 @@ it('asks for what the address says', async () => {
   await until('No matching messages')
   await until('b is not responding')
   expect(asked).toContain('messages?channel=orders&outcome=failed&outcome=slow&limit=200')
+})
+
+it('continues a search whose time has run out, and shows how far it has come', async () => {
+  let respond = (_page: unknown) => {}
+  const { until, box } = await open('?channel=orders', {
+    messages: { items: [], next: 'p1', reached: at, coverage },
+    'messages?channel=orders&limit=1000&after=p1': { items: [], next: 'p2', reached: at, coverage },
+    'messages?channel=orders&limit=1000&after=p2': new Promise((resolve) => { respond = resolve }),
+  })
+  await until('Searching… reached')
+  respond({ items: [], coverage })
+  await until('No matching messages')
+  expect(box.textContent).not.toContain('Searching…')
 })
 
 it('names the logs that are gone', async () => {

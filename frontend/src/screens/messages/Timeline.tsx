@@ -15,7 +15,7 @@ export function Timeline({ cluster, cid, spans, missing }: { cluster: Cluster; c
     <section aria-labelledby="spans">
       <h2 id="spans">{t('trace.spans')} <span className="quiet small">{took(whole)}</span></h2>
       <ol className="spans">
-        {rows.slice(0, most).map((row) => <Line key={row.span.node + row.span.id} cluster={cluster} cid={cid} row={row} several={several} />)}
+        {rows.slice(0, most).map((row) => <Line key={row.span.message + row.span.id} cluster={cluster} cid={cid} row={row} several={several} />)}
       </ol>
       <Rest all={rows.length} />
       {missing > 0 && <p className="quiet small">{t('trace.missing', { n: missing })}</p>}

@@ -22,6 +22,11 @@ it('keeps spans whose parent is not there, and those that go round in circles en
   expect(timelineOf([]).took).toBe(0)
 })
 
+it('lists each span once if IDs are empty or repeated', () => {
+  const spans = [span('root', 0, 9), span('', 1, 0), span('', 2, 0), span('inner', 3, 1, { parent: 'root' }), span('inner', 4, 1, { parent: 'root' }), span('leaf', 4, 1, { parent: 'inner' })]
+  expect(timelineOf(spans).rows.map((row) => [row.span.id, row.depth])).toEqual([['root', 0], ['inner', 1], ['inner', 1], ['leaf', 2], ['', 0], ['', 0]])
+})
+
 it('tells parts of a millisecond apart', () => {
   const { rows } = timelineOf([span('root', 0, 1), span('inner', 0, 0.5, { parent: 'root', start: '2026-01-02T03:04:05.000250Z' })])
   expect(rows[1]?.after).toBeCloseTo(0.25, 2)

@@ -22,23 +22,24 @@ export interface Timeline {
  * nodes differ a little, so what another node did is moved into the span that asked for it.
  */
 export function timelineOf(spans: readonly Span[]): Timeline {
-  const known = new Set(spans.map((span) => span.id))
-  const below = new Map<string, Span[]>()
-  const at = new Map(spans.map((span) => [span.id, instantOf(span.start)]))
+  // IDs can be empty or repeated, so each span has one parent object, and the walk cannot revisit it.
+  const byID = new Map(spans.map((span) => [span.id, span]))
+  const below = new Map<Span | undefined, Span[]>()
+  const at = new Map(spans.map((span) => [span, instantOf(span.start)]))
   for (const span of spans) {
-    const parent = span.parent !== undefined && span.parent !== span.id && known.has(span.parent) ? span.parent : ''
+    const parent = span.parent && span.parent !== span.id ? byID.get(span.parent) : undefined
     below.set(parent, [...(below.get(parent) ?? []), span])
   }
   const found: { span: Span; depth: number; start: number }[] = []
-  const walk = (parent: string, depth: number, outer: { span: Span; start: number } | undefined, moved: number) => {
-    for (const span of [...(below.get(parent) ?? [])].sort((a, b) => (at.get(a.id) ?? 0) - (at.get(b.id) ?? 0))) {
-      const began = (at.get(span.id) ?? 0) + moved
+  const walk = (depth: number, outer: { span: Span; start: number } | undefined, moved: number) => {
+    for (const span of [...(below.get(outer?.span) ?? [])].sort((a, b) => (at.get(a) ?? 0) - (at.get(b) ?? 0))) {
+      const began = (at.get(span) ?? 0) + moved
       const start = outer && span.node !== outer.span.node ? within(began, span.took_ms, outer) : began
       found.push({ span, depth, start })
-      walk(span.id, depth + 1, { span, start }, moved + start - began)
+      walk(depth + 1, { span, start }, moved + start - began)
     }
   }
-  walk('', 0, undefined, 0)
+  walk(0, undefined, 0)
   const first = Math.min(...found.map((one) => one.start))
   const took = Math.max(0, ...found.map((one) => one.start + one.span.took_ms - first))
   const part = (ms: number) => (took > 0 ? ms / took : 0)

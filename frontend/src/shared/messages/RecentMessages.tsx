@@ -25,10 +25,10 @@ export function RecentMessages({ cluster, filter }: { cluster: Cluster; filter: 
   return (
     <Panel title={t('messages.recent')} actions={<a className="small" href={messagesAt(cluster.id, filter)}>{t('messages.viewAll')}</a>}>
       <Shown of={recent} isNew>
-        {({ items, coverage }) => (
+        {({ items, next, coverage }) => (
           <>
             <Missing coverage={coverage} />
-            {items.length === 0 ? <p className="quiet">{t('messages.empty')}. {t('messages.empty.help')}</p> : <Rows cluster={cluster} items={items} />}
+            {items.length === 0 ? <p className="quiet">{next ? t('messages.nothingYet') : `${t('messages.empty')}. ${t('messages.empty.help')}`}</p> : <Rows cluster={cluster} items={items} />}
           </>
         )}
       </Shown>

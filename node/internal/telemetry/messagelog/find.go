@@ -1,6 +1,7 @@
 package messagelog
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -37,14 +38,23 @@ type listQuery struct {
 	OmitResolved bool   `json:"omit_resolved,omitempty"`
 	ResendKey    string `json:"resend_key,omitempty"`
 
-	omitRetriedBySender bool // see isRetriedBySender
+	omitRetriedBySender bool      // see isRetriedBySender
+	stopAt              time.Time // when [store.list] returns the matches so far; zero means never
+}
+
+// idBefore returns the ID that precedes id in the query's order.
+func (q listQuery) idBefore(id int64) int64 {
+	if q.Oldest {
+		return id - 1
+	}
+	return id + 1
 }
 
 // nodePage is one node's response to a [listQuery].
 type nodePage struct {
 	Items []api.Message `json:"items"`
 	More  bool          `json:"more"` // the scan stopped at the ID in At, and more messages may match
-	At    int64         `json:"at"`   // ID of the last message scanned
+	At    int64         `json:"at"`   // the last ID that the scan has covered
 }
 
 // scan iterates over one segment in ID order.
@@ -55,17 +65,20 @@ type scan struct {
 	next int64 // ID of the current row; before opening, the first possible ID; 0 when exhausted
 }
 
-// list calls visit for one page of matching records from all segments, in ID order. lastID is the last
-// ID scanned, and more reports whether other records may follow.
+// list calls visit for one page of matching records from all segments, in ID order. If other records may
+// follow, more is true, and the next page starts after lastID. Every page advances, however late it is.
 func (s *store) list(ctx context.Context, q listQuery, m *matcher, visit func(*record)) (more bool, lastID int64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, maxScanTime)
-	defer cancel()
 	scans := s.scans(q)
 	defer func() { closeAll(scans) }()
+	var firstID int64
 	for found := 0; ; {
 		sc := nextScan(scans, q.Oldest)
 		if sc == nil {
 			return false, lastID, nil
+		}
+		firstID = cmp.Or(firstID, sc.next)
+		if sc.next != firstID && !q.stopAt.IsZero() && time.Now().After(q.stopAt) {
+			return true, q.idBefore(sc.next), nil
 		}
 		if sc.conn == nil {
 			if err := sc.open(ctx, q, m); err != nil {
@@ -76,7 +89,7 @@ func (s *store) list(ctx context.Context, q listQuery, m *matcher, visit func(*r
 			}
 			continue
 		}
-		if found == q.Limit || lastID != 0 && ctx.Err() != nil {
+		if found == q.Limit {
 			return true, lastID, nil
 		}
 		lastID = sc.next

@@ -63,6 +63,9 @@ func (l *Log) List(ctx context.Context, q api.MessageQuery, permission content.P
 	if err != nil {
 		return out, err
 	}
+	if out.Next != "" {
+		out.Reached = timeOfID(cursorOfID(out.Next).id)
+	}
 	l.AddGone(ctx, q, &out.Coverage)
 	if q.Search+q.Key != "" {
 		out.Scope = new(l.scopeOf(ctx, query))
@@ -138,6 +141,9 @@ func (l *Log) localPage(ctx context.Context, q listQuery) (nodePage, error) {
 	}
 	l.awaitFlush(ctx)
 	l.setIDRange(&q)
+	if q.CID == "" { // a correlation ID is indexed, and its lookups read only one page
+		q.stopAt = time.Now().Add(maxScanTime)
+	}
 	m := l.newMatcher(q)
 	var err error
 	if q.OmitResolved {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/trace"
@@ -69,6 +70,7 @@ func (l *Log) addDeadLetters(ctx context.Context, q listQuery, to *api.Timeline)
 func (l *Log) localTimeline(ctx context.Context, q listQuery) (out api.Timeline, err error) {
 	l.awaitFlush(ctx)
 	l.setIDRange(&q)
+	q.stopAt = time.Now().Add(maxScanTime)
 	more, _, err := l.store.list(ctx, q, l.newMatcher(q), func(r *record) {
 		calls := slices.DeleteFunc(r.spans(l.cfg.Node, l.tag), func(s api.Span) bool { return s.Kind != string(trace.Outgoing) })
 		out.Messages = append(out.Messages, l.messageOf(r, keyFilter(q.Key)))

@@ -29,7 +29,9 @@ func (l *Log) Trace(ctx context.Context, cid string) (api.Trace, error) {
 	slices.SortStableFunc(out.Messages, func(a, b api.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
 	slices.SortStableFunc(out.Spans, func(a, b api.Span) int { return a.Start.Compare(b.Start) })
 	present := map[string]bool{}
-	for _, s := range out.Spans {
+	for i := range out.Spans {
+		s := &out.Spans[i]
+		s.ID = cmp.Or(s.ID, s.Message) // an integration's records are stored without a span ID
 		present[s.ID] = true
 	}
 	for i := range out.Spans { // an external caller has no span here
