@@ -32,6 +32,7 @@ func rules() []rule {
 		{"POST", "/connections/*/verify", changesIt, false},
 		{"POST", "/consents/*/finish", changesIt, false},
 		{"POST", "/consents/*/start", reads, false},
+		{"POST", "/consumers/*/resume", destructive, false},
 		{"POST", "/definitions/outgoing/*/ping", reads, false},
 		{"POST", "/definitions/*", changesIt, false},
 		{"POST", "/definitions/*/*/ping", changesIt, false},

@@ -21,6 +21,7 @@ func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers)
 		Outcomes:      n.outcomes.Unknown,
 		FailureGroups: n.failures.MessageGroups,
 		Consumers:     n.cluster.Consumers,
+		PositionReset: n.intake.PositionReset,
 		ListMessages:  n.failures.List,
 		CountLetters:  n.letters.CountByOwner,
 		EachLetter:    n.letters.Each,

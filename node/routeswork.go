@@ -52,6 +52,8 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			Channels:  n.channelView(),
 			Messages:  n.messages,
 			Services:  n.registry,
+			Positions: n.intake,
+			Features:  n.features,
 			Consumers: n.cluster.Consumers,
 		}.Routes(),
 		sendadmin.Handlers{

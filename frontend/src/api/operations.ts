@@ -153,6 +153,7 @@ import type {
   Plan,
   PlanRequest,
   Planned,
+  PositionDecision,
   PreviewJob,
   Project,
   Publish,
@@ -1382,6 +1383,12 @@ export const resumeBackup = /* @__PURE__ */ operation<{
 export const resumeCluster = /* @__PURE__ */ operation<{
   body: ResumeCluster
 }, ClusterPause>('POST', '/resume')
+
+/** Resume a SQL channel that has stopped because the positions in its table have restarted. */
+export const resumeConsumer = /* @__PURE__ */ operation<{
+  name: string
+  body: PositionDecision
+}, void>('POST', '/consumers/{name}/resume')
 
 /** Resume an integration's channels and jobs. */
 export const resumeIntegration = /* @__PURE__ */ operation<{

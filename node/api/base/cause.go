@@ -41,6 +41,7 @@ const (
 	CauseClusterPaused    = "cluster_paused"    // kind and name of the definition that the cluster's pause holds
 	CauseOperator         = "operator"          // by
 	CausePauseAfter       = "pause_after"       // of a channel; count, the limit of consecutive dead letters
+	CausePositionReset    = "position_reset"    // of a channel whose table has new rows behind the saved position
 	CauseJobFailures      = "job_failures"      // the job has reached its limit of consecutive failures
 	CauseChangedInput     = "changed_input"     // failures have paused an integration whose input lacks fields; fields
 	CauseRestoredRun      = "restored_run"      // of a workflow run

@@ -111,6 +111,8 @@ func describeItem(item todo.TodoItem) string {
 	switch item.Kind {
 	case todo.KindParkedRun:
 		return fmt.Sprintf("%s (%s)", screen.Plural(item.Count, "parked run"), strings.TrimSpace(item.Step+" "+item.Reason))
+	case todo.KindPositionReset:
+		return "the positions in its table have restarted"
 	case todo.KindOutcome:
 		return screen.Plural(item.Count, "unknown outcome") + screen.Pick(item.Connection == "", "", " on "+item.Connection)
 	case todo.KindRemoval:

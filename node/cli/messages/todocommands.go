@@ -86,6 +86,8 @@ func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covere
 		return recordChoices(item), int64(len(item.Records))
 	case item.Removal != nil:
 		choices = removalChoices(item, withContent)
+	case item.Position != nil:
+		choices = positionChoices(item)
 	case item.Input != nil:
 		choices = changedInputChoices(item)
 	case item.Kind == todo.KindPaused:

@@ -17,6 +17,8 @@ import (
 func newConsumers(a *app) *cobra.Command {
 	var perNode bool
 	cmd := &cobra.Command{
+		Annotations: map[string]string{command.NeedsNoChild: "yes"},
+
 		Use: "consumers", Short: "Show the state and backlog of channels that consume messages",
 		Long: `Lists the enabled channels that receive files, topic messages, broker messages, rows or mail,
 and the asynchronous HTTP channels. A channel is up if any node consumes it.
@@ -40,6 +42,7 @@ the source, if it reports them; they can be 30 seconds old.`,
 		}),
 	}
 	cmd.Flags().BoolVar(&perNode, "per-node", false, "show one row for each channel and node")
+	cmd.AddCommand(newConsumersResume(a))
 	return cmd
 }
 

@@ -185,6 +185,7 @@ func (s *site) actions(w markedWork) []action {
 		{"runIntegration", fills("stock")},
 		{"forgetIntegrationKeys", []request{{fill: "stock", body: integrations.ForgetRequest{All: true}}}},
 		{"confirmRemoval", []request{{fill: "stock", body: empty}}},
+		{"resumeConsumer", []request{{fill: "stock", body: empty}}},
 		{"declineRemoval", []request{{fill: "stock", body: empty}}},
 		{"pauseIntegration", fills("stock")},
 		{"resumeIntegration", fills("stock")},

@@ -5,6 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/channels"
 	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
@@ -13,6 +14,7 @@ import (
 const (
 	KindApproval        = "approval"         // runs that wait for a person's signal
 	KindOutcome         = "outcome"          // operations that may have happened
+	KindPositionReset   = "position_reset"   // a SQL channel's table has new rows behind the saved position
 	KindParkedRun       = "parked_run"       // runs that cannot continue
 	KindFailedRuns      = "failed_runs"      // failed runs that are neither rerun nor closed
 	KindRejectedRecords = "rejected_records" // of an integration
@@ -84,7 +86,7 @@ type TodoGap struct { //nolint:revive // TypeScript and OpenAPI have one namespa
 // TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due.
 type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID      string    `json:"id" jsonschema:"the same in every list that has the item"`
-	Kind    string    `json:"kind" jsonschema:"approval, outcome, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others"`
+	Kind    string    `json:"kind" jsonschema:"approval, outcome, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others"`
 	Subject string    `json:"subject" jsonschema:"name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node"`
 	Count   int64     `json:"count"`
 	Since   time.Time `json:"since,omitzero" jsonschema:"when the oldest began to wait; absent if that is unknown"`
@@ -102,6 +104,8 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	AsOf        time.Time `json:"as_of,omitzero" jsonschema:"the item has nothing that changed after this time; a bulk action should skip what did"`
 	Restored    bool      `json:"restored,omitempty" jsonschema:"failed_runs: some failed before a restore, so their reruns park before each step"`
 	NotDeployed bool      `json:"not_deployed,omitempty" jsonschema:"parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them"`
+
+	Position *channels.PositionReset `json:"position,omitempty" jsonschema:"only for position_reset"`
 
 	Runs     []TodoRun         `json:"runs,omitempty" jsonschema:"approval, parked_run, failed_runs and paused: up to 20 of the runs"`
 	Outcomes []api.OnceRecord  `json:"outcomes,omitempty" jsonschema:"outcome: the oldest 20"`

@@ -14,12 +14,13 @@ import { roleName, t } from '../../text'
 import { ChangedInput, FailedMessages, Outcomes, Records } from './Messages'
 import { JoinRequest, Other, Paused } from './Operations'
 import type { ItemProps } from './parts'
+import { PositionReset } from './PositionReset'
 import { useOrphanedRecords } from './queries'
 import { Removal } from './Removal'
 import { Approvals, FailedRuns, ParkedRuns } from './Runs'
 
 const bodies: Readonly<Record<string, ComponentType<ItemProps>>> = {
-  approval: Approvals, outcome: Outcomes, parked_run: ParkedRuns, failed_runs: FailedRuns, rejected_records: Records,
+  approval: Approvals, outcome: Outcomes, position_reset: PositionReset, parked_run: ParkedRuns, failed_runs: FailedRuns, rejected_records: Records,
   changed_input: ChangedInput, failed_messages: FailedMessages, removal: Removal, paused: Paused, join_request: JoinRequest,
 }
 

@@ -21,5 +21,6 @@ export type Task = { cluster: Cluster } & (
   | { type: 'resend' | 'discard'; selection: Selection }
   | { type: 'join'; request: { id: string; name: string; code: string }; verb: 'approve' | 'refuse' }
   | { type: 'removal'; integration: string; removal: NonNullable<TodoItem['removal']>; verb: 'confirm' | 'decline' }
+  | { type: 'position'; channel: string; position: NonNullable<TodoItem['position']>; from: 'start' | 'saved' }
   | { type: 'job' | 'backup'; name: string }
 )

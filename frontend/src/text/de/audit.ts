@@ -96,6 +96,7 @@ export const audit = {
   'audit.actions.restore': 'Sicherung einspielen',
   'audit.actions.resumeBackup': 'Sicherungszeitplan fortsetzen',
   'audit.actions.resumeCluster': 'Pausierten Cluster fortsetzen',
+  'audit.actions.resumeConsumer': 'Kanal fortsetzen',
   'audit.actions.resumeIntegration': 'Integration fortsetzen',
   'audit.actions.resumeJob': 'Job fortsetzen',
   'audit.actions.resumeSchedule': 'Zeitplaner fortsetzen',

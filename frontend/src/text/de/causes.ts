@@ -82,6 +82,7 @@ export const causes = {
   'cause.part_of_once': 'Der Schreibzugriff gehört zu {key}, das weitere Auswirkungen gehabt haben kann. Entscheiden Sie auch über diesen Vorgang.',
   'cause.pause_after': 'Nach aufeinanderfolgenden fehlgeschlagenen Nachrichten pausiert (Grenze: {count}). Beheben Sie die Ursache und senden Sie sie dann erneut oder verwerfen Sie sie.',
   'cause.permission_denied': 'Der Zugriff wurde verweigert. Prüfen Sie den Namen des Ordners oder Objekts und die Berechtigungen des Kontos.',
+  'cause.position_reset': 'Pausiert, weil die Positionen der Tabelle neu begonnen haben und neue Zeilen übersprungen würden. Wählen Sie unter „Aufgaben“, wo es weitergeht.',
   'cause.possible_gap': 'Zwischen {from} und {to} warteten Nachrichten beim Broker, der sie verwirft, sobald seine Warteschlange voll ist (einzelne Zeiträume: {count}). Vergleichen Sie diese Zeit mit den Daten des Absenders. Ein Puffer auf dem Datenträger eines benannten Knotens verhindert das, solange er nicht voll ist.',
   'cause.proxy_login': 'Der Proxy verlangt eine gültige Anmeldung. Prüfen Sie seinen Benutzernamen und das Passwort.',
   'cause.proxy_rejected': 'Der Proxy hat keine Verbindung zum Server hergestellt. Prüfen Sie die Adresse und ob der Proxy sie zulässt.',

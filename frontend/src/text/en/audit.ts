@@ -95,6 +95,7 @@ export const audit = {
   'audit.actions.restore': 'Restore backup',
   'audit.actions.resumeBackup': 'Resume backup schedule',
   'audit.actions.resumeCluster': 'Resume paused cluster',
+  'audit.actions.resumeConsumer': 'Resume channel',
   'audit.actions.resumeIntegration': 'Resume integration',
   'audit.actions.resumeJob': 'Resume job',
   'audit.actions.resumeSchedule': 'Resume scheduler',

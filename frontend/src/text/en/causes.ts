@@ -81,6 +81,7 @@ export const causes = {
   'cause.part_of_once': 'The write is part of {key}, which may have had other effects. Decide that operation too.',
   'cause.pause_after': 'Paused after consecutive failed messages (limit: {count}). Fix their cause, then resend or discard them.',
   'cause.permission_denied': 'Access was denied. Check the name of the folder or object, and the account’s permissions for it.',
+  'cause.position_reset': 'Paused because the table’s positions have restarted, so new rows would be skipped. Choose in To do where to resume.',
   'cause.possible_gap': 'Between {from} and {to}, messages waited at the broker, which drops them when its queue is full (separate periods: {count}). Compare that time with the sender’s records. A disk buffer on a named node prevents this, unless it is full.',
   'cause.proxy_login': 'The proxy requires a valid login. Check its user name and password.',
   'cause.proxy_rejected': 'The proxy did not connect to the server. Check the address, and that the proxy permits it.',

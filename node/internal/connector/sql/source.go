@@ -56,7 +56,7 @@ func (s *link) Receive(ctx context.Context, channel connector.Subscription) (con
 	var err error
 	if s.SingleConsumer(channel.S) {
 		every = saveEvery
-		src.strategy, err = openFollower(ctx, t, channel.Cursor)
+		src.strategy, err = openFollower(ctx, t, channel)
 	} else {
 		every = t.ClaimFor.Std() / 3
 		src.strategy, err = openClaimer(ctx, t)

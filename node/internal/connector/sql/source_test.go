@@ -30,6 +30,7 @@ func TestSources(t *testing.T) {
 				"competing": competing, "wrong settings": wrongSettings,
 				"equal positions": equalPositions, "late commit": lateCommit, "resume": resume, "start": start, "changed rows": changedRows,
 				"ID types": idTypes, "random history": randomHistory,
+				"reset from the start": resetFromStart, "reset from the saved position": resetFromSaved, "reset by settings": resetBySettings, "no reset": noReset,
 			}
 			if kind == "postgres" || kind == "sqlite" && testkit.In(testkit.Chaos) { // MariaDB's packet limit is lower
 				tests["large rows"] = largeRows

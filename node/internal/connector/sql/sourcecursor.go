@@ -65,6 +65,9 @@ type savedPosition struct {
 	Settings string `json:"settings"`
 	Floor    mark   `json:"floor"`
 	Head     mark   `json:"head"`
+	Fall     *fall  `json:"fall,omitempty"`
+	// Resets counts how often the table's positions have restarted. It outlasts the settings.
+	Resets int `json:"resets,omitempty"`
 }
 
 // positionStore maps the state of a [follower] to the entries of a cursor: the floor and the
@@ -82,7 +85,8 @@ type positionStore struct {
 	written []byte            // the entry under positionKey
 }
 
-// loadPosition reads a cursor. The position is zero if none was saved with the current settings.
+// loadPosition reads a cursor. The position is zero if none was saved with the current settings. The
+// error is [connector.ErrPositionReset] while an operator must decide.
 func loadPosition(ctx context.Context, cursor connector.Cursor, t *table) (*positionStore, savedPosition, error) {
 	s := &positionStore{
 		cursor: cursor, settings: strings.Join([]string{t.Table, t.IDColumn, t.positionColumn(), t.Start, t.StartAfter}, "\n"),
@@ -97,13 +101,16 @@ func loadPosition(ctx context.Context, cursor connector.Cursor, t *table) (*posi
 		return nil, saved, fmt.Errorf("load the position in %s: %w", t.Table, err)
 	}
 	if saved.Settings != s.settings {
-		saved = savedPosition{}
+		saved = savedPosition{Resets: saved.Resets}
+	}
+	if err := s.applyDecision(entries[connector.PositionResetKey], &saved); err != nil {
+		return nil, saved, err
 	}
 	for key, list := range entries {
 		number, err := strconv.Atoi(strings.TrimPrefix(key, settledPrefix))
 		switch {
 		case err != nil:
-		case saved.Settings == "":
+		case saved.Head.position == nil: // nothing was read with this position
 			s.dirty[key] = true
 		default:
 			s.lists[key], s.last = list, max(s.last, number)
@@ -144,8 +151,9 @@ func (s *positionStore) retain(inWindow func(id uint64) bool) {
 }
 
 // changes returns the entries that differ from the cursor's.
-func (s *positionStore) changes(floor, head mark) (map[string][]byte, error) {
-	position, err := json.Marshal(savedPosition{s.settings, floor, head})
+func (s *positionStore) changes(current savedPosition) (map[string][]byte, error) {
+	current.Settings = s.settings
+	position, err := json.Marshal(current)
 	entries := map[string][]byte{}
 	if !bytes.Equal(position, s.written) {
 		entries[positionKey] = position

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"strconv"
 	"sync"
 	"time"
 
@@ -27,7 +28,9 @@ const (
 // committed. Only the database compares positions, so they can have any type and collation.
 type follower struct {
 	*table
-	store *positionStore
+	store  *positionStore
+	now    func() time.Time // the cluster's clock
+	resets int              // see [savedPosition]
 
 	sweep     *sweep // nil between sweeps
 	nextSweep time.Time
@@ -36,6 +39,7 @@ type follower struct {
 
 	mu          sync.Mutex
 	floor, head mark
+	fall        *fall // nil unless the table's highest position is below the floor
 	window      map[uint64]*sighting
 	unsettled   int
 }
@@ -59,19 +63,20 @@ func fingerprint(ref rowRef) uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-func openFollower(ctx context.Context, t *table, cursor connector.Cursor) (*follower, error) {
-	f := &follower{table: t, headSeen: time.Now(), window: map[uint64]*sighting{}}
+func openFollower(ctx context.Context, t *table, channel connector.Subscription) (*follower, error) {
+	f := &follower{table: t, now: channel.ClusterTime, headSeen: time.Now(), window: map[uint64]*sighting{}}
 	last, err := f.scan(ctx, mark{}, mark{}, " DESC", 1)
 	if err != nil {
 		return nil, advise(err, "check sql.position_column")
 	}
-	store, saved, err := loadPosition(ctx, cursor, t)
+	store, saved, err := loadPosition(ctx, channel.Cursor, t)
 	if err != nil {
 		return nil, err
 	}
 	f.store, f.floor, f.head = store, saved.Floor, saved.Head
+	f.fall, f.resets = saved.Fall, saved.Resets
 	if saved.Settings != "" {
-		return f, nil
+		return f, f.maintain(ctx) // saves a decision
 	}
 	switch {
 	case t.Start == "after":
@@ -88,8 +93,8 @@ func openFollower(ctx context.Context, t *table, cursor connector.Cursor) (*foll
 
 // between returns the condition of the rows after one mark and up to another. Zero marks do not
 // restrict.
-func (f *follower) between(after, upTo mark) (string, map[string]any) {
-	position, id := f.positionColumn(), f.IDColumn
+func (t *table) between(after, upTo mark) (string, map[string]any) {
+	position, id := t.positionColumn(), t.IDColumn
 	condition, params := position+" IS NOT NULL AND "+id+" IS NOT NULL", map[string]any{}
 	bound := func(m mark, name, beyond, within string) {
 		switch {
@@ -108,19 +113,19 @@ func (f *follower) between(after, upTo mark) (string, map[string]any) {
 	return condition, params
 }
 
-func (f *follower) scan(ctx context.Context, after, upTo mark, direction string, limit int) ([]rowRef, error) {
-	order := f.positionColumn() + direction
-	if f.positionColumn() != f.IDColumn {
-		order += ", " + f.IDColumn + direction
+func (t *table) scan(ctx context.Context, after, upTo mark, direction string, limit int) ([]rowRef, error) {
+	order := t.positionColumn() + direction
+	if t.positionColumn() != t.IDColumn {
+		order += ", " + t.IDColumn + direction
 	}
-	condition, params := f.between(after, upTo)
-	columns := f.exact(f.IDColumn, "id") + ", " + f.exact(f.KeyColumn, "key") + ", " + f.exact(f.positionColumn(), "position")
-	rows, err := f.query(ctx, f.selectFrom(columns, condition)+" ORDER BY "+order+f.first(limit), params)
+	condition, params := t.between(after, upTo)
+	columns := t.exact(t.IDColumn, "id") + ", " + t.exact(t.KeyColumn, "key") + ", " + t.exact(t.positionColumn(), "position")
+	rows, err := t.query(ctx, t.selectFrom(columns, condition)+" ORDER BY "+order+t.first(limit), params)
 	refs := make([]rowRef, len(rows))
 	for i, row := range rows {
 		refs[i] = rowRef{id: row[0], key: valueText(row[1]), position: row[2]}
 		if markOf(refs[i]).equal(after) {
-			return nil, fmt.Errorf("the position %.100q in %s does not compare equal to itself; use an integer, timestamp or text column as sql.position_column", valueText(row[2]), f.Table)
+			return nil, fmt.Errorf("the position %.100q in %s does not compare equal to itself; use an integer, timestamp or text column as sql.position_column", valueText(row[2]), t.Table)
 		}
 	}
 	return refs, err
@@ -141,7 +146,7 @@ func (f *follower) find(ctx context.Context) ([]rowRef, bool, error) {
 	if full {
 		return nil, false, nil
 	}
-	refs, err := f.scan(ctx, head, mark{}, "", f.batch)
+	refs, err := f.scanForward(ctx, head, mark{}, f.batch)
 	if err != nil || len(refs) == 0 {
 		return nil, false, err
 	}
@@ -174,7 +179,7 @@ func (f *follower) see(ref rowRef) (s *sighting, isNew bool) {
 // continueSweep examines the next page of the window, and returns the rows that are new.
 func (f *follower) continueSweep(ctx context.Context, head mark) (fresh []rowRef, err error) {
 	w, limit := f.sweep, f.link.rowLimit(sweepPage)
-	refs, err := f.scan(ctx, w.after, head, "", limit)
+	refs, err := f.scanForward(ctx, w.after, head, limit)
 	if err != nil {
 		return nil, err
 	}
@@ -187,7 +192,7 @@ func (f *follower) continueSweep(ctx context.Context, head mark) (fresh []rowRef
 		}
 		w.after, w.rising = markOf(ref), w.rising && s.settled && !s.at.After(w.final)
 		if w.rising {
-			f.floor = w.after
+			f.raiseFloor(w.after)
 			delete(f.window, fingerprint(ref))
 		}
 	}
@@ -206,7 +211,7 @@ func (f *follower) endSweep() {
 	}
 	// This also passes a head whose row no longer exists.
 	if f.sweep.rising && !f.headSeen.After(f.sweep.final) {
-		f.floor = f.head
+		f.raiseFloor(f.head)
 	}
 	f.store.retain(func(id uint64) bool { return f.window[id] != nil })
 	// A sweep costs about one more query per poll, and at least two happen per overlap.
@@ -216,6 +221,9 @@ func (f *follower) endSweep() {
 }
 
 func (f *follower) deliver(ref rowRef, d *connector.Delivery) {
+	if f.resets > 0 { // a service that deduplicates must not take a new row for the one that had its ID
+		d.ID += "#" + strconv.Itoa(f.resets)
+	}
 	d.Settle = func(_ context.Context, v connector.Verdict, _ []byte) error {
 		if v == connector.Returned {
 			f.vanished(ref) // the next sweep finds it again
@@ -241,7 +249,7 @@ func (f *follower) vanished(ref rowRef) {
 // maintain saves the progress, if there is any.
 func (f *follower) maintain(ctx context.Context) error {
 	f.mu.Lock()
-	entries, err := f.store.changes(f.floor, f.head)
+	entries, err := f.store.changes(savedPosition{Floor: f.floor, Head: f.head, Fall: f.fall, Resets: f.resets})
 	f.mu.Unlock()
 	if err != nil || len(entries) == 0 {
 		return err

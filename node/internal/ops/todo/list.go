@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/runtime/outcomes"
@@ -42,6 +43,8 @@ type Sources struct {
 	FailureGroups func(context.Context) api.FailureGroups // without rejected records
 	Consumers     func(context.Context) api.Consumers
 	ListMessages  func(context.Context, api.MessageQuery, content.Permission) (api.Messages, error)
+
+	PositionReset func(context.Context, odb.Definition) (*connector.PositionReset, error) // of a channel
 
 	CountLetters  func(context.Context) (map[string]int64, error) // by owner
 	EachLetter    func(context.Context, deadletter.Query, func(deadletter.Letter) bool) error
@@ -87,6 +90,7 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	read(todowire.SourceWorkflows, l.addStoppedRuns)
 	read(todowire.SourceOutcomes, l.addOutcomes)
 	read(todowire.SourceMessages, l.addFailedMessages)
+	read(todowire.SourcePauses, l.addPositionResets)
 	read(todowire.SourceIntegrations, l.addIntegrations)
 	read(todowire.SourceIntegrations, l.addRemovals)
 	read(todowire.SourcePauses, l.addPauses)

@@ -53,6 +53,10 @@ func (cr *channelRunner) markDown(err error) {
 	if cr.downReason == "" {
 		cr.log.Warn("channel cannot receive messages", "error", err)
 	}
+	if errors.Is(err, connector.ErrPositionReset) {
+		cr.pauseForResetLocked()
+		return
+	}
 	cr.setStateLocked(api.ChannelDown, errorMessage(err), errorMessage(err))
 	cr.downByODB = isODBError(err)
 	if connector.IsLoginRejected(err) {

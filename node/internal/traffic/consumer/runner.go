@@ -191,8 +191,8 @@ func (cr *channelRunner) consume(ctx, callCtx context.Context, r role) {
 		} else if ctx.Err() == nil {
 			cr.markDown(err)
 		}
-		delayed := connector.IsLoginDelayed(err)
-		if delayed { // the remote system was not contacted; resume as soon as the delay ends
+		delayed := connector.IsLoginDelayed(err) || errors.Is(err, connector.ErrPositionReset)
+		if delayed { // no connection has failed; resume as soon as the delay ends or an operator has decided
 			wait = minRetryWait
 		}
 		if backoff.Sleep(ctx, time.Duration(float64(wait)*(0.9+0.2*rand.Float64()))) && !delayed {

@@ -29,7 +29,11 @@ func (cr *channelRunner) sharedCursor() connector.SharedCursor {
 	if cr.m.cfg.Cursors == nil {
 		return nil
 	}
-	return sharedCursor{cfg: &cr.m.cfg, cursor: record.ChannelPosition.For(cr.channel.ID), channel: cr.channel.Definition}
+	return cr.m.cursorOf(cr.channel.Definition)
+}
+
+func (m *Manager) cursorOf(channel odb.Definition) sharedCursor {
+	return sharedCursor{cfg: &m.cfg, cursor: record.ChannelPosition.For(channel.ID), channel: channel}
 }
 
 // Get implements [connector.SharedCursor].

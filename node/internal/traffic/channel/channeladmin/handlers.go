@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/channels"
@@ -35,6 +36,8 @@ type Handlers struct {
 	Channels  Channels
 	Messages  Messages
 	Services  Services
+	Positions Positions
+	Features  func() feature.Gate
 	Consumers func(ctx context.Context) api.Consumers // the state of the channels that consume messages
 }
 
@@ -43,6 +46,7 @@ func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
 		endpoint.Handle(channels.DescribeChannels, h.describeChannels),
 		endpoint.Handle(channels.ListConsumers, h.listConsumers),
+		endpoint.Handle(channels.ResumeConsumer, h.resumeConsumer),
 		endpoint.Handle(channels.ListChannelFiles, h.listChannelFiles),
 		endpoint.Handle(channels.ListTools, h.listTools),
 		endpoint.Handle(channels.LastMessages, h.lastMessages),
