@@ -4636,12 +4636,12 @@ export interface WorkflowAction {
   fail?: string;
   /** cancel and close: why */
   reason?: string;
-  /** resume: park before each next step, because it may have happened since the backup */
-  confirm?: boolean;
   /** extend: the new end of the sleep or wait */
   until?: string;
   /** migrate: the workflow's new name */
   to?: string;
+  /** resume: park before each next step, because it may have happened since the backup; true by default */
+  confirm?: boolean;
 }
 
 /** WorkflowOutcome is the result of an action on one run. */
@@ -5140,7 +5140,7 @@ export interface Rollout {
   targets: RolloutTarget[];
   /** continue after a cluster whose calls were not verified */
   allow_unverified?: boolean;
-  /** rehearse before each cluster is changed, and stop at a difference that the user has not accepted */
+  /** rehearse before each cluster is changed, and stop at a difference or partial result that the user has not accepted */
   rehearse?: boolean;
   /** the user has skipped the remaining clusters after a rehearsal */
   aborted?: boolean;
@@ -6727,7 +6727,7 @@ export interface RehearsalsRequest {
   integration?: IntegrationSaveRequest;
   /** code that replaces the packages with the same names */
   packages?: Package[];
-  /** send no query or request; a sample that needs one is not rehearsed */
+  /** true by default: send no query or request, and do not rehearse a sample that needs one; false sends reads to the partners */
   without_reads?: boolean;
 }
 
