@@ -176,7 +176,7 @@ func TestNextCalls(t *testing.T) {
 	if len(preview.Next) != 1 || !strings.Contains(preview.Next[0].Note, "02:30 does not exist") {
 		t.Errorf("the preview is %+v", preview)
 	}
-	for spec, pointer := range map[string]string{`{"service":"x"}`: "/cron", `{"service":"x","cron":"99 * * * *"}`: "/cron", `{"service":"x","cron":"0 0 * * *","zone":"Warsaw"}`: "/zone", `{"service":"x","att":"2035-01-01"}`: "/att"} {
+	for spec, pointer := range map[string]string{`{"service":"x"}`: "/cron", `{"service":"x","cron":"99 * * * *"}`: "/cron", `{"service":"x","cron":"0 0 * * *","zone":"Warsaw"}`: "/zone", `{"service":"x","cron":"0 0 10 ? * 2-6"}`: "/cron", `{"service":"x","att":"2035-01-01"}`: "/att"} {
 		if p := must2(j.as(t, odb.Developer).PreviewJob(ctx, client.PreviewJob{Spec: json.RawMessage(spec)}))(t); len(p.Next) > 0 || len(p.Faults) == 0 || p.Faults[0].Pointer != pointer {
 			t.Errorf("%s: preview is %+v, want a fault at %s", spec, p, pointer)
 		}

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/importer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/shellword"
+	"signalbox.internal/odb/timetable"
 )
 
 // Config says how to convert.
@@ -162,6 +163,7 @@ func (c *converter) entry(l *line) {
 func (c *converter) obstacle(l *line) (reason, remedy string) {
 	const mapWhole = "write a service that replaces the whole command and import again with --map 'WHOLE COMMAND=SERVICE'"
 	_, deployed := c.current["service/"+l.service]
+	_, ambiguity := timetable.AmbiguousWeekdays(l.schedule)
 	switch {
 	case l.command == "":
 		return "it is not a schedule followed by a command", "correct it and import again"
@@ -169,6 +171,8 @@ func (c *converter) obstacle(l *line) (reason, remedy string) {
 		return "it runs at boot, but jobs run only on a schedule", ""
 	case sixthField.MatchString(l.command):
 		return "its schedule has more than five fields, which cron does not support", "remove the seconds or the year, or create the job with signalbox set job"
+	case ambiguity != "":
+		return ambiguity, "correct it and import again"
 	case l.invalid && !l.whole:
 		return "its command is not valid shell syntax", `correct it (cron ends a command at the first % that is not written \%) and import again`
 	case l.conditional && !l.whole:
@@ -197,9 +201,6 @@ func (l *line) differences() []string {
 		notes = append(notes, "the job runs at every scheduled time; the service must check the command's conditions and do all its steps")
 	}
 	notes = append(notes, l.dropped...)
-	if warning := (&odb.JobSpec{Cron: l.schedule}).Warning(); warning != "" {
-		notes = append(notes, warning)
-	}
 	switch old := l.existing; {
 	case old == nil:
 	case !old.sameSchedule(l):

@@ -69,10 +69,10 @@ func TestServiceReplacesWholeCommand(t *testing.T) {
 	}
 }
 
-func TestQuartzWeekdayIsNoted(t *testing.T) {
+func TestQuartzWeekdayIsNotImported(t *testing.T) {
 	t.Parallel()
 	r := crontab.Convert([]crontab.File{{Text: "0 9 ? * 2 a"}}, crontab.Config{Service: "s", Zone: "UTC"})
-	if got := fmt.Sprint(r.Report.Objects[0].Notes); !strings.Contains(got, "Tuesday, in Quartz Monday") {
-		t.Errorf("the notes are %s", got)
+	if got := r.Report.Objects[0].Reason; !strings.Contains(got, "Tuesday, in Quartz Monday") || len(r.Documents) > 0 {
+		t.Errorf("got %d jobs and the reason %q; want none, because the weekday is ambiguous", len(r.Documents), got)
 	}
 }

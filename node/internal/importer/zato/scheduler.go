@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/odb"
+	"signalbox.internal/odb/timetable"
 )
 
 // schedulerAttributes says what becomes of the attributes of scheduler jobs.
@@ -63,12 +63,12 @@ func (c *converter) schedule(j *job) {
 			j.set("repeats", n)
 		}
 	case "cron_style":
-		spec := odb.JobSpec{Cron: j.text("cron_definition")}
-		j.set("cron", spec.Cron)
-		if warning := spec.Warning(); warning != "" {
-			j.note("cron_definition", "%s", warning)
+		cron := j.text("cron_definition")
+		j.set("cron", cron)
+		if _, ambiguity := timetable.AmbiguousWeekdays(cron); ambiguity != "" {
+			j.leave("correct its cron_definition and import again", "%s", ambiguity)
 		}
-		if len(strings.Fields(spec.Cron)) == 6 {
+		if len(strings.Fields(cron)) == 6 {
 			j.note("cron_definition", "Signalbox reads the first of six fields as seconds, but Zato's cron library reads the last as the year; check with signalbox next")
 		}
 		j.setText("start", start)

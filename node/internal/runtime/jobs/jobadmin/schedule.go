@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/jobs"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/timetable"
 	"signalbox.internal/scheduler/outlook"
 )
 
@@ -93,6 +94,10 @@ func (h *Handlers) previewJob(c *endpoint.Call, in wire.Body[api.PreviewJob]) (a
 	}
 	for _, f := range j.Faults {
 		out.Faults.Add("/"+f.Field, "%s", f.Text)
+	}
+	if _, reason := timetable.AmbiguousWeekdays(j.Spec.Cron); reason != "" {
+		out.Faults.Add("/cron", "%s", reason)
+		return out, nil
 	}
 	now := h.Env.Now()
 	if in.Body.From.Before(now) {
