@@ -29,6 +29,7 @@ func TestCSVOperationOptions(t *testing.T) {
 		},
 		"types of rows":  {"csv.parse", `{"text":"A;5,00;x","header":false,"types":["string","decimal"],"decimal":","}`, `[["A","5.00","x"]]`},
 		"ambiguous":      {"csv.parse", `{"text":"a;n\nx;1\ny;12.000","types":{"n":"int"}}`, `line 3, field n: "12.000" is ambiguous`},
+		"decimal mark":   {"csv.parse", `{"text":"a;n\nx;1.250","types":{"n":"decimal"}}`, `line 2, field n: "1.250" is ambiguous`},
 		"fraction":       {"csv.parse", `{"text":"n\n1.5","types":{"n":"int"}}`, `line 2, field n: "1.5" is not an integer`},
 		"int64 fraction": {"csv.parse", `{"text":"n\n1.5","types":{"n":"int64"}}`, `line 2, field n: "1.5" is not an integer`},
 		"unknown column": {"csv.parse", `{"text":"a\n1","types":{"n":"int"}}`, `types names the column "n"`},

@@ -15,6 +15,7 @@ type XLSXOptions struct {
 	NoHeader bool     `json:"-"`                 // the first row is data
 	Columns  []string `json:"columns,omitempty"` // names from column A on; an empty name skips its column
 	Typed    bool     `json:"typed,omitempty"`   // numbers, booleans and null instead of strings
+	Errors   string   `json:"errors,omitempty"`  // "text" returns a cell such as #N/A instead of failing
 }
 
 // XLSXSheetInfo describes a worksheet.

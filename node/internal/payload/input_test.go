@@ -44,6 +44,34 @@ func outcome(input []byte, err error) string {
 	return string(input)
 }
 
+// The validator accepts 1.250 as a decimal, so only the conversion can reject it.
+func TestAmbiguousDecimals(t *testing.T) {
+	t.Parallel()
+	const advice = `"1.250" is ambiguous: the mark can be a thousands separator or a decimal mark; set csv.decimal`
+	for name, price := range map[string]string{
+		"decimal":  `{"type":"string","format":"decimal","pattern":"^-?[0-9]+(\\.[0-9]+)?$"}`,
+		"number":   `{"type":"number"}`,
+		"pydantic": `{"anyOf":[{"type":"number"},{"type":"string","format":"decimal"}]}`,
+	} {
+		schema := json.RawMessage(`{"type":"array","items":{"type":"object","properties":{"price":` + price + `}}}`)
+		for _, c := range []struct{ body, mark, want string }{
+			{"no;price\nA;1.250\n", "", advice},
+			{"no;price\nA;1.250\n", "comma", "1250"},
+			{"no;price\nA;12.50\n", "", "12.50"},
+			{"no,price\nA,1.250\n", "", "1.250"},
+		} {
+			input, err := rulesWith(t, odb.CSVRules{Decimal: c.mark}).Input([]byte(c.body), payload.Media{Kind: payload.CSV}, schema, nil)
+			if got := outcome(input, err); !strings.Contains(got, c.want) || (err != nil) != (c.want == advice) {
+				t.Errorf("%s, %q: got %s, want %s", name, c.body, got, c.want)
+			}
+		}
+		record := ordered.Of("price", "1.250")
+		if _, found := rulesWith(t, odb.CSVRules{}).Record(record, schema, ';'); len(found) != 1 {
+			t.Errorf("%s: a record of a batch has the violations %v, want one", name, found)
+		}
+	}
+}
+
 func TestTypedTables(t *testing.T) {
 	t.Parallel()
 	const typed = "no;quantity;price;day;at\r\nA1;007;12,50;23.11.2026;2026-03-04 10:00:00+01:00\r\n"

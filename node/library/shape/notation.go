@@ -18,7 +18,7 @@ type Notation struct {
 	// Dates is the format of dates that are not written as ISO 8601.
 	Dates DateFormat
 	// CommaLikely means that the source probably uses decimal commas, as a table with semicolons
-	// does. Unless Decimal is set, 12.000 is then ambiguous as an integer.
+	// does. Unless Decimal is set, 1.250 is then ambiguous.
 	CommaLikely bool
 	// Zone is the time zone of timestamps without a UTC offset. If it is nil, they are rejected.
 	Zone *time.Location
@@ -52,7 +52,7 @@ func (n Notation) Number(word string) (json.Number, bool) { return n.number(word
 func (n Notation) number(word string, whole bool) (json.Number, bool) {
 	if n.Decimal != 0 {
 		word = plainNumber(word, n.Decimal)
-	} else if whole && n.CommaLikely && ambiguous(word) {
+	} else if n.CommaLikely && Ambiguous(word) {
 		return "", false
 	}
 	value, ok := readNumber(word, whole)
@@ -65,7 +65,7 @@ func (n Notation) number(word string, whole bool) (json.Number, bool) {
 
 // digits reads a number that the schema represents as a string.
 func (n Notation) digits(word string, whole bool) (string, bool) {
-	n.CommaLikely = true // 12.000 has never been an int64
+	n.CommaLikely = n.CommaLikely || whole // 12.000 has never been an int64
 	value, ok := n.number(word, whole)
 	if strings.IndexByte(word, 'e') < 0 && strings.IndexByte(word, 'E') < 0 {
 		return value.String(), ok
@@ -82,8 +82,8 @@ const maxZeros = 40
 
 var oneGroup = regexp.MustCompile(`^[-+]?[1-9][0-9]{0,2}[.,][0-9]{3}$`)
 
-// ambiguous reports whether the only mark in a word can be a decimal mark or a thousands separator.
-func ambiguous(word string) bool {
+// Ambiguous reports whether the only mark in a word can be a decimal mark or a thousands separator.
+func Ambiguous(word string) bool {
 	return len(word) > 4 && !isDigit(word[len(word)-4]) && oneGroup.MatchString(word)
 }
 
@@ -200,7 +200,7 @@ func (n Notation) explainNumber(word string, whole bool) Mismatch {
 	_, withComma := readNumber(plainNumber(word, ','), false)
 	_, fractional := n.number(word, false)
 	switch {
-	case n.Decimal == 0 && ambiguous(word):
+	case n.Decimal == 0 && Ambiguous(word):
 		m.Message, m.Option = "is ambiguous: the mark can be a thousands separator or a decimal mark", DecimalOption
 	case fractional: // no option makes it an integer
 	case n.Decimal == 0 && withComma && !withPoint && strings.Contains(word, ","):

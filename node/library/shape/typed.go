@@ -225,7 +225,7 @@ func (c *converter) explain(word string, want kinds, format string) Mismatch {
 	case format != "":
 		m := c.explainNumber(word, format == formatInt64)
 		_, plain := readNumber(word, false)
-		m.Misread = plain && c.Decimal == ','
+		m.Misread = plain && (c.Decimal == ',' || c.Decimal == 0 && Ambiguous(word))
 		return m
 	case want&(isInteger|isNumber) != 0:
 		return c.explainNumber(word, want&isNumber == 0)

@@ -54,7 +54,7 @@ func (c converter) changes(spec map[string]any) map[string]change {
 		"max_body":               {batched && at("max_body") != nil, "it limited one batch; a record can now have 4 MiB"},
 		"sql.local_times":        {at("transport") == "sql" && at("sql.local_times") != true, "times without a zone are now in source.zone instead of UTC"},
 		"csv.header":             {c.isTable() && at("csv.header") == "absent", "the columns are now named 1, 2 and so on; check the mapped fields"},
-		"csv.reject_error_cells": {format == "xlsx" && at("csv.reject_error_cells") != true, "a row with a cell such as #N/A is now invalid"},
+		"csv.reject_error_cells": {format == "xlsx" && at("csv.reject_error_cells") == false, "a row with a cell such as #N/A is now invalid"},
 		"xml.arrays":             {isFile && at("xml.arrays") != nil, "mark lists with [] in the paths of fields"},
 		"xml.strip":              {format == "xml" && at("xml.strip") != true, "namespaces are now removed"},
 		"file.empty":             {at("file.empty") == "fail", "it now applies only to files of 0 bytes; to fail all files without records, set source.on_empty to fail"},

@@ -129,3 +129,38 @@ func TestRetainedWorkbooks(t *testing.T) {
 		t.Error("workbooks remain after the call has ended")
 	}
 }
+
+func TestErrorCellsFail(t *testing.T) {
+	book := xlsxtest.Workbook([][]string{{"sku", "name"}, {"A", `<c t="e"><v>#N/A</v></c>`}})
+	for want, args := range map[string]object{
+		`cell B2 has the error "#N/A"`: {},
+		`[{"sku":"A","name":"#N/A"}]`:  {"errors": "text"},
+		`[{"sku":"A"}]`:                {"columns": []string{"sku", ""}},
+		"must be fail or text":         {"errors": "skip"},
+	} {
+		args["base64"] = book
+		rows, err := run(t.Context(), nil, "xlsx.rows", args)
+		if got := fmt.Sprintf("%s %v", rows, err); !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestAmbiguousNumberInCSVNeedsAMark(t *testing.T) {
+	for _, c := range []struct{ csv, decimal, want string }{
+		{"sku;price\nA;1.250\n", "", "set the decimal option"},
+		{"sku;price\nA;1.250\n", "comma", `[{"price":1250}]`},
+		{"sku;price\n1.250;12.50\n", "", `[{"price":12.5}]`},
+		{"sku,price\nA,1.250\n", "", `[{"price":1.25}]`},
+	} {
+		blobs, _ := newBlobs(t, 0)
+		sheet := object{"csv": object{"text": c.csv}, "columns": []object{{"name": "price", "type": "number"}}, "decimal": c.decimal}
+		result, err := run(t.Context(), blobs, "xlsx.format", object{"sheets": []object{sheet}})
+		if err == nil {
+			result, err = run(t.Context(), blobs, "xlsx.rows", object{"blob": result, "typed": true})
+		}
+		if got := fmt.Sprintf("%s %v", result, err); !strings.Contains(got, c.want) {
+			t.Errorf("%q with %q: got %s, want %s", c.csv, c.decimal, got, c.want)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/payload/xlsx"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/fault"
+	"signalbox.internal/node/library/shape"
 )
 
 // csvSource is a CSV file that becomes a sheet.
@@ -22,7 +23,8 @@ type csvSource struct {
 }
 
 // fill sets the rows of t. With a header, names select the columns; without names, all are used.
-func (c csvSource) fill(t *xlsx.Table, source *io.SectionReader, names []string) error {
+// hasMark says that the caller has chosen a decimal mark.
+func (c csvSource) fill(t *xlsx.Table, source *io.SectionReader, names []string, hasMark bool) error {
 	var header []string
 	if t.Header {
 		var err error
@@ -56,8 +58,33 @@ func (c csvSource) fill(t *xlsx.Table, source *io.SectionReader, names []string)
 	if !t.Header && t.Comma && c.Delimiter == "" {
 		width = len(names)
 	}
-	t.Rows = cellsOf(c.records(source, o, width), positions)
+	var unmarked []int
+	if !hasMark {
+		unmarked = numberFields(t.Columns, positions)
+	}
+	t.Rows = cellsOf(c.records(source, o, width, unmarked), positions)
 	return nil
+}
+
+// numberFields returns the positions of the fields that become numbers. Without positions, fields are in order.
+func numberFields(columns []xlsx.Column, positions []int) (fields []int) {
+	for i, column := range columns {
+		switch {
+		case column.Type != xlsx.AsNumber:
+		case positions == nil:
+			fields = append(fields, i)
+		default:
+			fields = append(fields, positions[i])
+		}
+	}
+	return fields
+}
+
+// hasAmbiguousNumber reports whether a field at one of the positions is a number such as 1.250.
+func hasAmbiguousNumber(fields []string, positions []int) bool {
+	return slices.ContainsFunc(positions, func(at int) bool {
+		return at < len(fields) && shape.Ambiguous(strings.TrimSpace(fields[at]))
+	})
 }
 
 // header returns the names in the first record, without empty ones at its end.
@@ -111,7 +138,8 @@ func cellsOf(records iter.Seq2[[]string, error], positions []int) iter.Seq2[[]xl
 
 // records yields the fields of every row below the header. It ends after an error. Unless width is
 // 0, a row that commas split into more fields is an error, because one may be a decimal comma.
-func (c csvSource) records(source *io.SectionReader, o library.CSVOptions, width int) iter.Seq2[[]string, error] {
+// unmarked has the positions of the numbers whose decimal mark is unknown.
+func (c csvSource) records(source *io.SectionReader, o library.CSVOptions, width int, unmarked []int) iter.Seq2[[]string, error] {
 	return func(yield func([]string, error) bool) {
 		stream, err := c.stream(source, o)
 		for err == nil {
@@ -128,6 +156,8 @@ func (c csvSource) records(source *io.SectionReader, o library.CSVOptions, width
 				err = fault.New(fault.Limit, "line %d of the CSV file has more than %d fields", row.Line, xlsx.MaxColumns)
 			case width > 0 && len(fields) > width && stream.Delimiter() == ',':
 				err = fault.New("csv.delimiter", "line %d has %d fields instead of %d, and its commas could be decimal commas; set the delimiter", row.Line, len(fields), width)
+			case stream.Delimiter() == ';' && hasAmbiguousNumber(fields, unmarked):
+				err = fault.New("csv.value", "line %d has a number whose mark can be a thousands separator or a decimal mark; set the decimal option", row.Line)
 			case !yield(fields, nil):
 				return
 			}

@@ -14,7 +14,10 @@ import (
 	"signalbox.internal/node/service"
 )
 
-const codeHeader = "xlsx.header"
+const (
+	codeHeader = "xlsx.header"
+	codeCell   = "xlsx.cell"
+)
 
 func xlsxSheets(ctx context.Context, blobs *service.Blobs, a data) (any, error) {
 	type listed struct {
@@ -40,9 +43,13 @@ type rowsArgs struct {
 	Header  *bool    `json:"header"`
 	Columns []string `json:"columns"`
 	Typed   bool     `json:"typed"`
+	Errors  string   `json:"errors"` // "text" returns error cells instead of failing
 }
 
 func (c *bookCache) xlsxRows(ctx context.Context, blobs *service.Blobs, a rowsArgs) (any, error) {
+	if a.Errors != "" && a.Errors != "fail" && a.Errors != "text" {
+		return nil, fault.New(fault.Arguments, "the errors option must be fail or text")
+	}
 	source, err := a.open(ctx, blobs)
 	if err != nil {
 		return nil, err
@@ -60,7 +67,7 @@ func (c *bookCache) xlsxRows(ctx context.Context, blobs *service.Blobs, a rowsAr
 		return nil, err
 	}
 	defer r.Close() //nolint:errcheck // it was only read
-	e := rowEncoder{names: a.Columns, typed: a.Typed, out: []byte("[")}
+	e := rowEncoder{names: a.Columns, typed: a.Typed, errorsAsText: a.Errors == "text", out: []byte("[")}
 	for atHeader := a.Header == nil || *a.Header; ; {
 		row, cells, err := r.Next()
 		switch {
@@ -96,6 +103,8 @@ type rowEncoder struct {
 	fromHeader bool // otherwise, an empty name skips its column
 	typed      bool
 	out        []byte
+
+	errorsAsText bool
 }
 
 func (e *rowEncoder) readHeader(row int, cells []xlsx.Cell) error {
@@ -113,7 +122,22 @@ func (e *rowEncoder) readHeader(row int, cells []xlsx.Cell) error {
 	return nil
 }
 
+// checkCells rejects an error such as #N/A, unless its column is skipped.
+func (e *rowEncoder) checkCells(row int, cells []xlsx.Cell) error {
+	for i, cell := range cells {
+		skipped := i < len(e.names) && e.names[i] == ""
+		if cell.Kind == xlsx.Error && !skipped && !e.errorsAsText {
+			return fault.New(codeCell, "cell %s%d has the error %s; correct or recalculate its formula, or set the errors option to text",
+				xlsx.ColumnName(i), row, fault.Quote(cell.Text)).With(ordered.Of("row", row, "column", i+1))
+		}
+	}
+	return nil
+}
+
 func (e *rowEncoder) add(row int, cells []xlsx.Cell) error {
+	if err := e.checkCells(row, cells); err != nil {
+		return err
+	}
 	if len(e.names) == 0 {
 		e.begin('[')
 		for _, cell := range cells {

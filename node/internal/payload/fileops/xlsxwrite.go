@@ -90,7 +90,7 @@ func (a sheetArgs) table(ctx context.Context, blobs *service.Blobs) (xlsx.Table,
 	if a.CSV != nil {
 		source, err := a.CSV.open(ctx, blobs)
 		if err == nil {
-			err = a.CSV.fill(&t, source, names)
+			err = a.CSV.fill(&t, source, names, a.Decimal != "")
 		}
 		return t, err
 	}

@@ -64,7 +64,7 @@ class xlsx:
 
     @staticmethod
     def rows(workbook: Blob | bytes, **options: Any) -> list[Any]:
-        """Returns a dict per row, or a list with header=False. Options: sheet, skip, header, columns, typed."""
+        """Returns a dict per row, or a list with header=False. Options: sheet, skip, header, columns, typed, errors."""
         return list(run("xlsx.rows", given(**options, **content(workbook))))
 
     @staticmethod

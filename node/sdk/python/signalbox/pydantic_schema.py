@@ -24,7 +24,9 @@ _OMITTED = (
     "$defs",
     "definitions",
 )
-_FORMATS = ("date", "uuid", "ipv4", "ipv6")
+_FORMATS = ("date", "decimal", "uuid", "ipv4", "ipv6")
+_DECIMAL_TEXT = {"type": "string", "format": "decimal"}
+"""The format makes the node read such text in the channel's notation."""
 
 
 def _adapt(schema: Any, prefix: str) -> Any:
@@ -63,7 +65,8 @@ def _nullable(schema: Schema, field: Any) -> Schema:
         if isinstance(schema.get(key), list) and len(inner) == len(schema[key]):
             schema = {**schema, key: list(map(_nullable, schema[key], inner))}
     if field.type_ is Decimal and schema.get("type") == "number":
-        schema = {**schema, "type": ["number", "string"]}
+        schema = {**schema, "anyOf": [{"type": "number"}, _DECIMAL_TEXT]}
+        del schema["type"]
     return {"anyOf": [schema, {"type": "null"}]} if field.allow_none else schema
 
 
@@ -77,6 +80,21 @@ def _version_1(model: Any) -> Schema:
         for field in getattr(cls, "__fields__", {}).values():
             if field.alias in properties:
                 properties[field.alias] = _nullable(properties[field.alias], field)
+    return root
+
+
+def _version_2(model: Any, output: bool) -> Schema:
+    base: Any = importlib.import_module("pydantic.json_schema").GenerateJsonSchema
+
+    def decimal_schema(self: Any, core: Any) -> Any:
+        schema = base.decimal_schema(self, core)
+        for choice in schema.get("anyOf", ()):  # only the schema of an input has choices
+            if choice.get("type") == "string":
+                choice.update(_DECIMAL_TEXT)
+        return schema
+
+    generator = type("Generator", (base,), {"decimal_schema": decimal_schema})
+    root: Schema = model.model_json_schema(by_alias=True, mode="serialization" if output else "validation", schema_generator=generator)
     return root
 
 
@@ -110,10 +128,7 @@ def constrained(hint: Any, read: Reader) -> Reader:
 
 def compile_model(model: Any, output: bool, definitions: dict[str, Schema]) -> tuple[Schema, Reader]:
     """Returns the schema and converter of a model, and adds the schemas that it refers to to `definitions`."""
-    if foreign.is_version_2(model):
-        root = model.model_json_schema(by_alias=True, mode="serialization" if output else "validation")
-    else:
-        root = _version_1(model)
+    root = _version_2(model, output) if foreign.is_version_2(model) else _version_1(model)
     own = root.get("$defs") or root.get("definitions") or {}
     prefix = f"Model{len(definitions)}." if definitions else ""  # two models can use one name for different schemas
     definitions.update({prefix + name: _adapt(schema, prefix) for name, schema in own.items()})

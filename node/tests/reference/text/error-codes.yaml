@@ -478,6 +478,8 @@
       meaning: The template cannot be rendered with the given data.
     - code: url.syntax
       meaning: The URL or one of its escape sequences is invalid.
+    - code: xlsx.cell
+      meaning: A cell has an error such as `#N/A`. Correct its formula, or set the `errors` option to `text`.
     - code: xlsx.header
       meaning: A column name is missing, unknown or duplicated. Set the `skip` or `columns` option.
     - code: xlsx.invalid

@@ -4,11 +4,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"go/version"
+	"reflect"
 	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/python"
+	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/library/shape"
 	"signalbox.internal/node/service"
 )
 
@@ -33,6 +36,10 @@ func TestPydanticAndNumPy(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	r := newRig(t, python.Config{Interpreter: testkit.PythonWith(t, "pydantic", "numpy")}).deploy(testdata(t, "models.py"))
+	line, _ := r.registry.Get("line")
+	if price := shape.Of(line.Input).In(shape.Notation{Decimal: ','}).Convert(ordered.Of("price", "1.250"), nil); !reflect.DeepEqual(price, ordered.Of("price", "1250")) {
+		t.Errorf("with a decimal comma, the Decimal 1.250 is read as %v by the schema %s", price, line.Input)
+	}
 	const order = `{"orderCode":"ä1","lines":[{"price":"12345678901234567890.15","parts":[{"price":1}]}],"at":"2026-01-02T03:04:05","notes":[null],"size":[1,2]}`
 	r.expect(
 		exchange{"order", order, "24691357802469135780.30"},
