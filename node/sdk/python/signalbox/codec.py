@@ -50,6 +50,8 @@ def _plain(value: Any) -> Any:
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {json_name(f): getattr(value, f.name) for f in dataclasses.fields(value)}
     if isinstance(value, date | time):
+        if value != value:  # the NaT of pandas
+            raise ValueError(f"{value!r} cannot be written as JSON; use None for a missing value")
         return value.isoformat()
     if isinstance(value, Enum):
         return value.value

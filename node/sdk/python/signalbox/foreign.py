@@ -78,6 +78,8 @@ def from_numpy(value: Any) -> Any:
         return list(value) if kind == "M" or (kind == "f" and value.itemsize != 8) else value.tolist()
     if kind == "f":
         return float(str(value))  # item() would turn a float32 of 0.1 into 0.10000000149011612
+    if kind == "M" and str(value) == "NaT":  # item() would return None
+        raise ValueError("NaT cannot be written as JSON; use None for a missing value")
     if kind == "M" and value.dtype.name[-3:-1] in ("ns", "ps", "fs", "as"):
         value = value.astype("datetime64[us]")  # item() would return an integer
     return value.item()

@@ -1,5 +1,6 @@
 import type { Connections, Ctx, HttpInfo, JobInfo, Log, MessageInfo, Reply, Settings, User } from "./context";
 import type { HttpConnection, HttpOptions, HttpRequest, HttpResponse } from "./connection";
+import { finite } from "./finite";
 import type { Host } from "./host";
 import { once } from "./once";
 import { operated } from "./operated";
@@ -164,7 +165,7 @@ export class CallContext implements Ctx {
   }
 
   invoke(target: Service | string, input?: unknown): any {
-    return this.#host("invoke", { service: nameOf(target), input });
+    return this.#host("invoke", { service: nameOf(target), input }, finite(input, "ctx.invoke"));
   }
 
   parallel(calls: any): any {
@@ -183,7 +184,7 @@ class HttpOutgoing extends Outgoing implements HttpConnection {
     const args = tree === undefined
       ? { connection: this.connection, ...rest, content_type: contentType, timeout_ms: timeoutMs }
       : { connection: this.connection, ...rest, text: xml.format(tree, { declaration: true }), content_type: contentType ?? "application/xml", timeout_ms: timeoutMs };
-    return new Response(this.run("http.request", args) as ResponseData);
+    return new Response(this.run("http.request", args, finite(args, this.connection)) as ResponseData);
   }
 
   get(path: string, options?: HttpOptions): HttpResponse {

@@ -85,7 +85,7 @@ const callHost: Host = (op, args, check) => {
     case "invoke": {
       // The commonest operation goes the short way: its input is not wrapped and unwrapped again.
       const { service, input } = args as { service: string; input?: object };
-      return nodeHost("invoke:" + service, input);
+      return nodeHost("invoke:" + service, input, check);
     }
   }
   if (!readsStored(op)) return nodeHost(op, args, check);

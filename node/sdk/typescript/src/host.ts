@@ -1,4 +1,5 @@
 import { causeOf, ServiceError } from "./error";
+import { finite } from "./finite";
 import { parseExact, read } from "./number";
 
 /**
@@ -29,9 +30,9 @@ export type Answer = readonly [unknown] | string | number;
 
 /**
  * How an operation is run: by the node, or by a fake in a test. `check` is called first, unless the arguments are known
- * to be plain data with finite numbers.
+ * to be plain data with finite numbers. It may get their JSON.
  */
-export type Host = (op: string, args: object, check?: () => void) => unknown;
+export type Host = (op: string, args: object, check?: (json?: string) => void) => unknown;
 
 interface Fault {
   code: string;
@@ -88,18 +89,18 @@ export function watchHost(watch: typeof watcher): void {
 }
 
 /** Runs an operation in the node and returns the text for `open`. */
-export const nodeText = (op: string, args: unknown): string => {
+export const nodeText = (op: string, args: unknown, check?: (json: string) => void): string => {
   watcher?.(op);
   if (bridge === undefined) throw new Error("this code is running outside Signalbox: use `signalbox test`, or a fake for " + op);
-  return bridge(op, JSON.stringify(args) ?? "null");
+  const json = JSON.stringify(args) ?? "null";
+  check?.(json);
+  return bridge(op, json);
 };
 
 /** Runs an operation in the node. */
-export const nodeHost = (op: string, args: unknown, check?: () => void): unknown => {
+export const nodeHost = (op: string, args: unknown, check?: (json: string) => void): unknown => {
   watcher?.(op);
-  const answer = direct?.(op, args) ?? null;
-  if (answer === null) check?.();
-  return open(answer ?? nodeText(op, args));
+  return open(direct?.(op, args) ?? nodeText(op, args, check));
 };
 
 let current: Host = nodeHost;
@@ -122,4 +123,9 @@ export function useHost(host: Host | undefined): void {
 /** Runs an operation of the library. */
 export function host<T>(op: string, args: object): T {
   return current(op, args) as T;
+}
+
+/** Runs an operation of the library that writes data as a document, in which NaN would become an empty value. */
+export function hostFormat<T>(op: string, args: object): T {
+  return current(op, args, finite(args, op)) as T;
 }

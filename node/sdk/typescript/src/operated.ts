@@ -1,3 +1,4 @@
+import { finite } from "./finite";
 import type { Host } from "./host";
 import { type Operated, operations } from "./operations";
 
@@ -32,7 +33,10 @@ function methods(ops: readonly string[], connection: string, host: Host): { read
   const all: { [verb: string]: Method } = { ping: () => host("outgoing.ping", { connection }) };
   for (const op of ops) {
     const names = operations[op]!;
-    all[op.slice(op.indexOf(".") + 1)] = (args) => renamed(host(op, { ...renamed(args, names.args, true), connection }), names.result, false);
+    all[op.slice(op.indexOf(".") + 1)] = (args) => {
+      const result = host(op, { ...renamed(args, names.args, true), connection }, finite(args, connection));
+      return renamed(result, names.result, false);
+    };
   }
   return all;
 }

@@ -1,6 +1,7 @@
 import type { HttpConnection } from "./connection";
 import type { Connections, TargetInput, TargetOutput } from "./context";
 import { ServiceError } from "./error";
+import { finite, finiteText } from "./finite";
 import type { Host } from "./host";
 import type { Operated } from "./operations";
 import type { Service } from "./service";
@@ -89,7 +90,7 @@ class Prepared {
 }
 
 /** Copies an entry, so that the caller can reuse its objects for the next one. */
-const snapshot = (entry: ParallelEntry): ParallelEntry => parseStored(JSON.stringify(entry)) as ParallelEntry;
+const snapshot = (entry: ParallelEntry): ParallelEntry => parseStored(finiteText(entry, "ctx.parallel")) as ParallelEntry;
 
 const serviceEntry = ({ service, input }: ServiceCall): ParallelEntry => ({ service: typeof service === "string" ? service : service.name, input });
 
@@ -142,7 +143,8 @@ function prepareAll(calls: readonly ServiceCall[] | ((p: ParallelCalls) => unkno
 /** Implements `ctx.parallel`. */
 export function parallel(host: Host, calls: readonly ServiceCall[] | ((p: ParallelCalls) => unknown), connect: Connect): unknown[] {
   const prepared = prepareAll(calls, connect);
-  const results = host("parallel", { calls: prepared.map((p) => p.entry) }) as { ok: boolean; value?: unknown; error?: ServiceError }[];
+  const entries = prepared.map((p) => p.entry);
+  const results = host("parallel", { calls: entries }, finite(entries, "ctx.parallel")) as { ok: boolean; value?: unknown; error?: ServiceError }[];
   return results.map((r, i) => {
     if (r.ok) return { ok: true, value: prepared[i]!.finish(r.value) };
     const e = r.error as ServiceError;

@@ -5,7 +5,7 @@ import type { Arguments } from "./operations";
 import { Outgoing } from "./outgoing";
 import { nextRejection, throwUnhandled } from "./rejections";
 import type { Row, SqlChange, SqlConnection, SqlExecutor, SqlParams, SqlRows, SqlStatement } from "./sqltypes";
-import { checkLists, checkParams, checkRows } from "./sqlvalues";
+import { checkParams, checkRows } from "./sqlvalues";
 
 /** Runs sql.one and gives its row or null, or sql.query and gives its rows. */
 export type Ask = (one: boolean, connection: string, sql: string, params: SqlParams | undefined, most?: number) => unknown;
@@ -200,18 +200,18 @@ export class SqlOutgoing extends Outgoing implements SqlConnection {
   }
 
   query<R = Row>(sql: string, params?: SqlParams, options?: { maxRows?: number }): R[] {
-    checkLists(this.connection, params);
+    checkParams(this.connection, params);
     return this.ask(false, this.connection, sql, params, options?.maxRows) as R[];
   }
 
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the row type
   one<R = Row>(sql: string, params?: SqlParams): R | null {
-    checkLists(this.connection, params);
+    checkParams(this.connection, params);
     return this.ask(true, this.connection, sql, params) as R | null;
   }
 
   exec(sql: string, params?: SqlParams): SqlChange {
-    checkLists(this.connection, params);
+    checkParams(this.connection, params);
     return change(this.run("sql.exec", { connection: this.connection, sql, params }) as RawChange);
   }
 
@@ -225,7 +225,7 @@ export class SqlOutgoing extends Outgoing implements SqlConnection {
 
   transaction(statements: readonly SqlStatement[] | ((tx: SqlExecutor) => unknown)): any {
     if (typeof statements === "function") return transact(this.run, this.connection, statements);
-    for (const { params } of statements) checkLists(this.connection, params);
+    for (const { params } of statements) checkParams(this.connection, params);
     const asked = statements.map(({ maxRows, ...rest }) => ({ ...rest, max_rows: maxRows }));
     const results = this.run("sql.transaction", { connection: this.connection, statements: asked }) as (RawChange | SqlRows)[];
     return results.map((r) => ("rows" in r ? r : change(r)));

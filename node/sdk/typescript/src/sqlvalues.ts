@@ -1,33 +1,25 @@
-/** Rejects the parameters that JSON would silently turn into NULL: NaN, infinities and invalid Dates. */
+/** Rejects the parameters that JSON would silently turn into NULL. The node rejects objects. */
 import { ServiceError } from "./error";
+import { becomesNull, nameOfInvalid } from "./finite";
 
 type Values = { readonly [name: string]: unknown };
 
-const becomesNull = (value: unknown): boolean =>
-  typeof value === "number" ? value - value !== 0 : value instanceof Date && Number.isNaN(value.getTime());
-
 function reject(connection: string, what: string, value: unknown, row?: number): never {
-  const message = `${connection}: ${what} is ${typeof value === "number" ? value : "an invalid Date"}; use null for a missing value`;
+  const message = `${connection}: ${what} is ${nameOfInvalid(value)}; use null for a missing value`;
   if (row === undefined) throw new ServiceError("invalid_arguments", message, 500, { connection });
   throw new ServiceError("invalid_arguments", `${message} (row at index ${row})`, 500, { connection, row });
-}
-
-/** Checks only the elements of lists. Single values of `query`, `one` and `exec` on a connection become NULL, for compatibility. */
-export function checkLists(connection: string, params: Values | undefined): void {
-  for (const name in params) {
-    const list = params[name];
-    if (typeof list !== "object" || !Array.isArray(list)) continue;
-    const index = list.findIndex(becomesNull);
-    if (index >= 0) reject(connection, `the element at index ${index} of the parameter :${name}`, list[index]);
-  }
 }
 
 /** Checks single values and the elements of lists. */
 export function checkParams(connection: string, params: Values | undefined): void {
   for (const name in params) {
-    if (becomesNull(params[name])) reject(connection, `the parameter :${name}`, params[name]);
+    const value = params[name];
+    if (typeof value === "string") continue; // the commonest parameter costs no call
+    if (becomesNull(value)) reject(connection, `the parameter :${name}`, value);
+    if (!Array.isArray(value)) continue;
+    const index = value.findIndex(becomesNull);
+    if (index >= 0) reject(connection, `the element at index ${index} of the parameter :${name}`, value[index]);
   }
-  checkLists(connection, params);
 }
 
 /** Checks the rows of `execMany`. The node reports rows that are not objects. */

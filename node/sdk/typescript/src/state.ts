@@ -47,7 +47,7 @@ export interface KeyHash<T = any> {
 
 /**
  * The key/value store that all services of the cluster share. A key has a value, a list or a hash. Values are stored as
- * JSON; a Map, a Set, NaN, binary data or a promise in one is rejected.
+ * JSON; a Map, a Set, NaN, an invalid Date, binary data or a promise in one is rejected.
  * Its errors have the codes "kv.away" (nothing was done), "kv.unknown" (it may have been done) and others.
  */
 export interface KeyValues {

@@ -1,12 +1,13 @@
 /** Values on their way into ctx.kv, caches and ctx.once, and back. */
 import { isBlob } from "./blob";
 import { ServiceError } from "./error";
+import { becomesNull, nameOfInvalid } from "./finite";
 import { parseExact } from "./number";
 import { Response, type ResponseData } from "./response";
 
 /** Names a value that JSON would silently change, with what to use instead. */
 function lossOf(value: unknown): string | undefined {
-  if (typeof value === "number") return Number.isFinite(value) ? undefined : `${value}; store null or a string`;
+  if (becomesNull(value)) return `${nameOfInvalid(value)}; store null or a string`;
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
   if (value instanceof Promise) return "a promise; await it first";
   if (isBlob(value) && value.$blob.startsWith("sbxblob_")) return "a blob, which is valid only during its call; write it to a file and store the path";
@@ -20,8 +21,8 @@ const place = (key: string): string => (key === "" ? "" : ` at ${JSON.stringify(
 
 /** Returns the JSON of a value; throws invalid_arguments if JSON cannot hold it. `what` names it in the error. */
 function storedText(value: unknown, what: string): string | undefined {
-  return JSON.stringify(value, (key, part: unknown) => {
-    const loss = lossOf(part);
+  return JSON.stringify(value, function (this: { [key: string]: unknown }, key, part: unknown) {
+    const loss = lossOf(part ?? this[key]); // the toJSON of an invalid Date has returned null
     if (loss === undefined) return part;
     throw new ServiceError("invalid_arguments", `${what} cannot be stored as JSON: the value${place(key)} is ${loss}`, 500);
   });

@@ -35,7 +35,6 @@ func TestSQL(t *testing.T) {
 		{"handled rejection", `"no"`, `[1]`},
 		{"not awaited", `"started"`, `[1]`},
 		{"bad arguments", `[]`, `[]`},
-		{"NaN outside a transaction", `[]`, `[]`},
 		{"once after rollback", `"ran"`, `[]`},
 		{"once after commit", `"once.lost"`, `[1]`},
 	} {

@@ -68,7 +68,7 @@ func outgoingOperations() []string {
 func usedOperations(t *testing.T) []string {
 	t.Helper()
 	// In code, or in a line of the table in src/operations.ts.
-	asked := regexp.MustCompile(`(?m)(?:\bhost|#host|\brun|\breport)(?:<[^()]*>)?\(\s*"([^"]+)"|^  "([^"]+)": \{.*\},$`)
+	asked := regexp.MustCompile(`(?m)(?:\bhost|\bhostFormat|#host|\brun|\breport)(?:<[^()]*>)?\(\s*"([^"]+)"|^  "([^"]+)": \{.*\},$`)
 	byKey := regexp.MustCompile(`\bhost<\w+>\(isSecret\(key\) \? "([^"]+)" : "([^"]+)"`)
 	found := map[string]bool{}
 	err := fs.WalkDir(typescript.Files(), "src", func(name string, d fs.DirEntry, err error) error {

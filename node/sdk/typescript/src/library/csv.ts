@@ -1,4 +1,4 @@
-import { host } from "../host";
+import { host, hostFormat } from "../host";
 import { type Data, dataArgs } from "./data";
 
 /** The type of a column. "int64" and "decimal" stay strings, like `t.int64()` and `t.decimal()`; dates become ISO 8601 strings. */
@@ -84,6 +84,6 @@ export const csv = {
 
   /** Writes objects or lists as rows. */
   format(records: readonly object[], options: CsvFormatOptions = {}): string {
-    return host<string>("csv.format", { rows: records, ...options });
+    return hostFormat<string>("csv.format", { rows: records, ...options });
   },
 };

@@ -1,4 +1,4 @@
-import { host } from "../host";
+import { host, hostFormat } from "../host";
 import { type Data, dataArgs } from "./data";
 
 /** Plain text, or text as it is written in a message: with formatting such as `\H\`, or the HL7 null `""`. */
@@ -62,7 +62,7 @@ export const hl7 = {
   /** Replaces a field (`PID-5`), repetition (`PID-3[2]`) or component (`PID-5.1`) in place, and returns the message. */
   set(message: Hl7Message | string, path: string, value: Hl7Field): Hl7Message {
     const { args, fields } = narrow(message, path);
-    const changed = host<Hl7Message>("hl7.set", { ...args, value: value ?? "" });
+    const changed = hostFormat<Hl7Message>("hl7.set", { ...args, value: value ?? "" });
     if (!fields || typeof message === "string") return changed;
     Object.assign(fields, changed.segments[changed.segments.length - 1]?.[path.slice(0, 3)]);
     return message;
@@ -72,7 +72,7 @@ export const hl7 = {
   bytes: (message: Hl7Message | string): { base64: string } => ({ base64: host<string>("hl7.bytes", { message }) }),
 
   /** Returns the message as text, with every string escaped and a CR after each segment. */
-  format: (message: Hl7Message): string => host<string>("hl7.format", { message }),
+  format: (message: Hl7Message): string => hostFormat<string>("hl7.format", { message }),
 
   /** Builds the acknowledgement of a message, by default with the code AA. */
   ack: (

@@ -1,5 +1,5 @@
 import type { Scalar } from "../connection";
-import { host } from "../host";
+import { host, hostFormat } from "../host";
 
 /** The parts of an address. */
 export interface UrlParts {
@@ -33,5 +33,5 @@ export const form = {
   parse: (text: string): FormValues => host<FormValues>("form.parse", { text }),
   /** Writes a form. */
   format: (values: { [name: string]: Scalar | readonly Scalar[] }): string =>
-    host<string>("form.format", { values }),
+    hostFormat<string>("form.format", { values }),
 };

@@ -1,5 +1,6 @@
 import { type Blob, blobs } from "../blob";
 import { ServiceError } from "../error";
+import { finiteText } from "../finite";
 import { host } from "../host";
 import type { Data } from "./data";
 import { type Bytes, contentArgs } from "./zip";
@@ -16,6 +17,8 @@ export interface XlsxOptions {
   columns?: readonly string[];
   /** Returns numbers and booleans as such, and empty cells as null. By default, every value is a string. */
   typed?: boolean;
+  /** Whether a cell with an error such as #N/A fails with "xlsx.cell", which is the default, or is returned as text. */
+  errors?: "fail" | "text";
 }
 
 /** The value of a cell with the `typed` option. Dates are ISO 8601 strings. */
@@ -75,7 +78,7 @@ function sourceArgs(source: XlsxRows, temporary: Blob[]): object {
   if (isObject && Symbol.iterator in source) {
     const lines = blobs.writer();
     const newline = decodeURIComponent("%0A"); // the minifier would turn an escape into a line break, and the SDK must be one line
-    for (const row of source) lines.write((JSON.stringify(row) ?? "null") + newline);
+    for (const row of source) lines.write(finiteText(row, "xlsx.format") + newline);
     const blob = lines.finish();
     temporary.push(blob);
     return { jsonl: { blob } };

@@ -1,4 +1,4 @@
-import { host } from "../host";
+import { host, hostFormat } from "../host";
 import { type Data, dataArgs } from "./data";
 
 /** How a document is mapped to objects. */
@@ -36,7 +36,7 @@ export const xml = {
 
   /** Writes an object as XML, the way back of `parse`. */
   format(value: unknown, options: XmlFormatOptions = {}): string {
-    return host<string>("xml.format", { value, ...options });
+    return hostFormat<string>("xml.format", { value, ...options });
   },
 
   /** Evaluates an XPath 1.0 expression: a text, number or boolean as it gives, or the list of values of the nodes found. */

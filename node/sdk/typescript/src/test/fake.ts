@@ -310,7 +310,7 @@ function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => FakeC
  */
 export function fakeCtx(fakes: Fakes = {}): FakeCtx {
   const overridden = fakes.secrets === undefined ? fakes.host : { ...secretOps(fakes.secrets), ...fakes.host };
-  if (overridden !== undefined) useHost((op, args) => (op in overridden ? overridden[op]!(copy(args)) : nodeHost(op, args)));
+  if (overridden !== undefined) useHost((op, args, check) => (op in overridden ? overridden[op]!(copy(args)) : nodeHost(op, args, check)));
   return new FakeContext(fakes);
 }
 

@@ -37,6 +37,10 @@ const badArguments: [string, (db: any) => unknown][] = [
   [":id is -Infinity", (db) => db.transaction((tx: any) => tx.exec(insert, { id: -Infinity }))],
   [":id is Infinity", (db) => [...db.batches("select :id", { id: Infinity })]],
   ["index 1 of the parameter :ids is NaN", (db) => db.query(inList, { ids: [1, NaN] })],
+  [":id is NaN", (db) => db.exec(insert, { id: Number("12,5") })],
+  [":id is NaN", (db) => db.query("select :id", { id: NaN })],
+  [":id is an invalid Date", (db) => db.one("select :id", { id: new Date("x") })],
+  [":id is Infinity", (db) => db.transaction([{ sql: insert, params: { id: 1 / 0 } }])],
   ["no value for :id", (db) => db.execMany(insert, [{ id: undefined }])],
   ['does not use the parameter "more"', (db) => db.execMany(insert, [{ id: 1, more: 2 }])],
   ["each row must be an object", (db) => db.execMany(insert, [null])],
@@ -119,7 +123,6 @@ const scenarios: { [name: string]: (db: SqlConnection, ctx: Ctx) => unknown } = 
     }
     return [`${want}: accepted`];
   }),
-  "NaN outside a transaction": (db) => db.query("select id from item where id = :id", { id: NaN }),
   "endless loop": (db) => db.transaction((tx) => {
     tx.exec(insert, { id: 1 });
     for (;;) Math.random();

@@ -15,7 +15,7 @@ class Money {
 }
 
 /** Values that JSON would change. */
-const lossy: unknown[] = [new Map([["a", 1]]), new Set([1]), NaN, [Infinity], new Uint8Array(1), { a: new ArrayBuffer(1) }, { a: [Promise.resolve(1)] }];
+const lossy: unknown[] = [new Map([["a", 1]]), new Set([1]), NaN, [Infinity], new Date(NaN), { at: new Date(NaN) }, new Uint8Array(1), { a: new ArrayBuffer(1) }, { a: [Promise.resolve(1)] }];
 
 /** The distinct outcomes of storing each lossy value. */
 const storing = (store: (ctx: Ctx, value: any, key: string) => unknown) => (ctx: Ctx): unknown =>
