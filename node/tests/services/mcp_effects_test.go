@@ -29,8 +29,8 @@ func TestMCPRejectsInvalidUTF8(t *testing.T) {
 	a.wantCalls("")
 }
 
-// socketTools posts without the node. It pretends to have imported a native client, which cannot be observed.
-const socketTools = `import sys, urllib.request
+// socketTools posts without the node. It can load native code, which cannot be observed.
+const socketTools = `import ctypes, urllib.request
 from dataclasses import dataclass
 from signalbox import ServiceError, service
 
@@ -45,7 +45,7 @@ class Refund:
 @service("py.refund")
 def refund(ctx, order: Refund):
     if order.no == "native":
-        sys.modules["pyodbc"] = sys
+        ctypes.CDLL(None)
     if order.no == "unsent":
         raise RuntimeError("before the request")
     urllib.request.urlopen(%q + "/refund", b"{}").close()

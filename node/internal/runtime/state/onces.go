@@ -146,6 +146,7 @@ type onceEnd struct {
 	Keep    string   `json:"keep"`    // how long the answer is kept; empty: as usual
 	Failed  bool     `json:"failed"`  // it may run again, unless the host saw a possible effect
 	Unknown bool     `json:"unknown"` // nobody knows whether it was done
+	Effect  bool     `json:"effect"`  // it may have changed another system through sockets of its own
 }
 
 // finish records the outcome of work.
@@ -226,7 +227,10 @@ func (s *onces) markLost(ctx context.Context, w *work) {
 func (s *onces) onceOps() map[string]service.Operation {
 	return map[string]service.Operation{
 		"once.begin": op("once.begin", s.begin),
-		"once.end": op("once.end", func(ctx context.Context, _ *service.Call, in onceEnd) (any, error) {
+		"once.end": op("once.end", func(ctx context.Context, c *service.Call, in onceEnd) (any, error) {
+			if in.Effect {
+				c.NoteEffect()
+			}
 			return nil, s.finish(ctx, in)
 		}),
 	}

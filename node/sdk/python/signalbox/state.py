@@ -5,9 +5,11 @@ from contextlib import suppress
 from typing import Any
 
 from . import codec
+from . import host as hosts
 from .codec import Duration, duration, given
 from .errors import ServiceError
 from .host import Host
+from .runtime import faults, sockets
 
 UNSET: Any = object()
 
@@ -205,6 +207,13 @@ def _outcome_unknown(error: BaseException | None) -> bool:
     return False
 
 
+def _used_sockets(before: sockets.Mark, error: BaseException) -> bool:
+    """Reports whether failed work may have reached another system without the node, unless its error denies that."""
+    details = error.details if isinstance(error, ServiceError) and faults.is_deliberate(error) else None
+    denied = isinstance(details, dict) and details.get("sent") is False
+    return hosts.in_worker and not denied and sockets.used_since(before)
+
+
 def _reject_unfinished(result: object) -> None:
     """Raises if a result only stands for work that has not run yet, or is still running."""
     message = "the work of ctx.once must finish before it returns; it cannot be async, or return a generator, task or future"
@@ -220,12 +229,16 @@ def once(host: Host, key: str, work: Callable[[], Any], options: dict[str, Any])
     if begun["found"]:
         return begun.get("value")
     end = given(id=begun["id"], keep=options.get("keep"))
+    before = sockets.mark()
     try:
         result = work()
         _reject_unfinished(result)
     except BaseException as error:
+        outcome = {"unknown" if _outcome_unknown(error) else "failed": True}
+        if _used_sockets(before, error):
+            outcome["effect"] = True
         with suppress(ServiceError):
-            host("once.end", {**end, "unknown" if _outcome_unknown(error) else "failed": True})
+            host("once.end", {**end, **outcome})
         raise
     try:
         result = codec.loads(codec.dumps(result))

@@ -100,7 +100,7 @@ func (m *module) admit(ctx context.Context, c *service.Call) (leave func(), err 
 }
 
 func (s *deployed) run(ctx context.Context, c *service.Call, t *thread) ([]byte, error) {
-	request := frame{kind: kindCall, head: c.Service + "\x00" + c.CID + "\x00" + c.Channel + "\x00" + watchFlag(ctx), body: s.request(c)}
+	request := frame{kind: kindCall, head: c.Service + "\x00" + c.CID + "\x00" + c.Channel + "\x00" + watchFlag(ctx, c), body: s.request(c)}
 	var exclusive sync.Mutex
 	out, err := t.exchange(ctx, request, func(ctx context.Context, t *thread, op string, args []byte) ([]byte, error) {
 		if op == "respond" || strings.HasPrefix(op, "blob.") { // the reply and blob writers have no locks

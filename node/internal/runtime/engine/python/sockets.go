@@ -16,16 +16,22 @@ const (
 )
 
 // watchFlag is not empty for the calls whose worker must report [flagSocket].
-func watchFlag(ctx context.Context) string {
-	if outcomes.SocketWatchOf(ctx) == nil {
+func watchFlag(ctx context.Context, c *service.Call) string {
+	if outcomes.SocketWatchOf(ctx) == nil && !invokedInOnce(c) {
 		return ""
 	}
 	return flagSocket
 }
 
+// invokedInOnce reports whether c is part of the work of a caller's ctx.once.
+func invokedInOnce(c *service.Call) bool { return c.Nested() && outcomes.Of(c).InOnce() }
+
 // noteSockets counts the sockets of a workflow step or an MCP tool as an effect if the call has ended with an
-// uncaught exception. It is then not repeated automatically.
+// uncaught exception. It is then not repeated automatically. Within ctx.once, they always count.
 func noteSockets(ctx context.Context, c *service.Call, flags string, err error) {
+	if strings.Contains(flags, flagSocket) && invokedInOnce(c) {
+		c.NoteEffect()
+	}
 	watch := outcomes.SocketWatchOf(ctx)
 	if watch == nil {
 		return

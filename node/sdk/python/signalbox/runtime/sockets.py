@@ -6,36 +6,15 @@ import sys
 import threading
 import weakref
 from collections.abc import Callable
+from contextlib import suppress
+from importlib.machinery import ExtensionFileLoader
 from typing import Any
 
 if sys.platform != "win32":
     import resource
 
-_NATIVE_CLIENTS = (
-    "MySQLdb._mysql",
-    "OpenSSL.SSL",
-    "_ldap",
-    "_mysql_connector",
-    "asyncio.windows_events",
-    "confluent_kafka",
-    "curl_cffi",
-    "cx_Oracle",
-    "grpc",
-    "hdbcli",
-    "ibm_db",
-    "mariadb",
-    "oracledb",
-    "psycopg",
-    "psycopg2",
-    "pycurl",
-    "pymqi",
-    "pymssql",
-    "pyodbc",
-    "pyrfc",
-    "uvloop",
-    "zmq",
-)
-"""Modules that use sockets in native code, where this module cannot observe them."""
+_NATIVE_CLIENTS = ("asyncio.windows_events",)
+"""The modules of the standard library that use sockets in native code."""
 
 _SENDING = ("send", "sendall", "sendto", "sendmsg", "sendfile", "write")
 
@@ -44,6 +23,14 @@ class _Uses:
     """`last` is another object after each use of a socket."""
 
     last = object()
+
+
+class _Native:
+    """Native code can use sockets at any time once it is loaded, and this module cannot observe them."""
+
+    loaded = False
+    checked: frozenset[str] = frozenset()
+    """The names of the modules that are known to be harmless."""
 
 
 class _Thread(threading.local):
@@ -72,7 +59,41 @@ def mark() -> Mark:
 
 def used_since(before: Mark) -> bool:
     """Reports whether the call on this thread may have used a socket."""
-    return mark() != before or not sys.modules.keys().isdisjoint(_NATIVE_CLIENTS)
+    return mark() != before or _has_native_code()
+
+
+def _has_native_code() -> bool:
+    if not _Native.loaded:
+        modules = sys.modules.copy()  # another thread may be importing
+        if any(_is_native(name, modules[name]) for name in modules.keys() - _Native.checked):
+            _Native.loaded = True
+        else:
+            _Native.checked = frozenset(modules)
+    return _Native.loaded
+
+
+def _is_native(name: str, module: object) -> bool:
+    if name.partition(".")[0] in sys.stdlib_module_names:
+        return name in _NATIVE_CLIENTS
+    try:
+        spec = object.__getattribute__(module, "__spec__")  # getattr would import a lazy module
+    except AttributeError:
+        return False
+    return isinstance(getattr(spec, "loader", None), ExtensionFileLoader)
+
+
+def _observe_ctypes() -> None:
+    """Counts a library that is loaded with ctypes as native code."""
+    import ctypes
+
+    load = ctypes.CDLL.__init__
+
+    @functools.wraps(load)
+    def init(self: ctypes.CDLL, /, *args: Any, **kwargs: Any) -> None:
+        load(self, *args, **kwargs)
+        _Native.loaded = True
+
+    ctypes.CDLL.__init__ = init  # type: ignore[method-assign, assignment]
 
 
 def _children() -> int:
@@ -128,3 +149,5 @@ def install() -> None:
     socket.socket.__init_subclass__ = classmethod(_init_subclass)  # type: ignore[method-assign, assignment]
     socket.socket.connect = _connect  # type: ignore[method-assign, assignment]
     socket.socketpair = _pair
+    with suppress(ImportError):  # the interpreter was built without it
+        _observe_ctypes()

@@ -198,7 +198,7 @@ class State:
         key, effects = self.running.pop(a["id"])
         if not a.get("failed"):
             self._outcomes[key] = {**a, "until": _deadline(a.get("keep") or "7d")}
-        elif self.effects > effects:
+        elif self.effects > effects or a.get("effect"):
             self._outcomes[key] = {"unknown": True}
 
     def operations(self) -> dict[str, Fake]:
