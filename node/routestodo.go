@@ -29,6 +29,7 @@ func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers)
 		Removals:      n.ledger.Removals,
 		ClusterPause:  n.clusterPause().Summary,
 		JobStates:     n.store.JobStates,
+		JobRuns:       n.store.ListRuns,
 		Backups:       n.backups.List,
 		JoinRequests:  n.store.ListJoinRequests,
 	}}

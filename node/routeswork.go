@@ -90,6 +90,8 @@ func (n *Node) jobHandlers(env *endpoint.Env) *jobadmin.Handlers {
 		Env:       env,
 		Scheduler: n.schedule,
 		Away:      n.odbAway,
+		Decide:    n.schedule.Decide,
+		Gate:      n.features,
 	}
 }
 

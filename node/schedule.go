@@ -37,6 +37,9 @@ func (n *Node) openSchedule(context.Context) (err error) {
 			Log:            n.log,
 			Audit:          n.acted,
 		}), n.figures.Job()},
+		IsIntegration: func(ctx context.Context, snap *odb.Snapshot, service string) (bool, error) {
+			return n.integrations.IsIntegration(ctx, snap, n.deployer, service)
+		},
 		OnNews: func(node, what string) {
 			n.events.Publish(api.Event{Type: events.Node, Node: node, Text: what})
 		},

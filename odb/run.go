@@ -19,6 +19,8 @@ const (
 	RunTimedOut RunState = "timed_out" // it took longer than it may
 	RunUnknown  RunState = "unknown"   // its node was lost with it: it may have been done or not
 	RunSkipped  RunState = "skipped"   // it was never begun; Reason says why
+
+	RunDismissed RunState = "dismissed" // it was unknown, and an operator has decided not to repeat it
 )
 
 // Open reports whether something may still become of a run in this state.
@@ -62,6 +64,10 @@ type Run struct {
 
 	Payload json.RawMessage `json:"payload,omitempty"` // in the place of the job's own
 }
+
+// Undecided reports whether the run waits for an operator to retry or dismiss it. An unknown run without an
+// attempt does not: a restore has recorded it, and it never started in this cluster.
+func (r Run) Undecided() bool { return r.State == RunUnknown && r.Attempt > 0 && !r.Own }
 
 // MaxAskedRuns is how many runs can be asked for at once.
 const MaxAskedRuns = 10_000

@@ -69,7 +69,7 @@ func (r Run) Clean() (Run, error) {
 
 func (s RunState) valid() bool {
 	switch s {
-	case RunPlanned, RunClaimed, RunStarted, RunDone, RunFailed, RunTimedOut, RunUnknown, RunSkipped:
+	case RunPlanned, RunClaimed, RunStarted, RunDone, RunFailed, RunTimedOut, RunUnknown, RunSkipped, RunDismissed:
 		return true
 	}
 	return false

@@ -59,6 +59,7 @@ type testNode struct {
 	worker  *crew.Worker
 	cut     atomic.Bool // partitioned from the other nodes and the ODB
 	full    atomic.Bool // it accepts no runs
+	closed  atomic.Bool // its port refuses connections, but it is still a member
 	stop    context.CancelFunc
 	scheduler.Store
 }
@@ -125,6 +126,9 @@ func (c *cluster) boot(name string) {
 	}})
 	s, err := scheduler.New(scheduler.Config{
 		Node: name, Store: b, Crew: b, Own: c.own, Log: slog.New(slog.NewTextHandler(c.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})), Clock: c.clock,
+		IsIntegration: func(_ context.Context, _ *odb.Snapshot, service string) (bool, error) {
+			return service == "integration", nil
+		},
 		OnEvent: func(e scheduler.Event) {
 			c.mu.Lock()
 			defer c.mu.Unlock()
@@ -213,6 +217,9 @@ func (b *testNode) Nodes() []string {
 // Ask implements scheduler.Crew.
 func (b *testNode) Ask(ctx context.Context, node string, a crew.Ask) (crew.Answer, error) {
 	to := b.cluster.node(node)
+	if to.closed.Load() {
+		return crew.Answer{}, scheduler.ErrNotSent
+	}
 	if to != b && (b.cut.Load() || to.cut.Load()) {
 		return crew.Answer{}, errPartitioned
 	}

@@ -57,6 +57,7 @@ func TestLostNode(t *testing.T) {
 		"again":             {"again", false, []string{"00:01:00 job done #2"}, 2},
 		"again, the leader": {"again", true, []string{"00:01:00 job done #2"}, 2},
 		"leave":             {"leave", false, []string{"00:01:00 job unknown, node n2 stopped responding"}, 1},
+		"auto":              {"auto", false, []string{"00:01:00 job unknown, node n2 stopped responding"}, 1},
 		"leave, the leader": {"leave", true, []string{"00:01:00 job unknown, node n1 stopped responding"}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -132,7 +133,7 @@ func TestPartitionedLeader(t *testing.T) {
 		first := c.leader()
 		c.boot("n2")
 		c.service = sleepingService(20 * time.Second)
-		c.job("job", map[string]any{"cron": "* * * * *", "end": "2000-01-01 00:03:30", "overlap": "allow"})
+		c.job("job", map[string]any{"cron": "* * * * *", "end": "2000-01-01 00:03:30", "overlap": "allow", "lost": "again"})
 		c.advanceTo("00:01:05")
 		first.stop() // a clean stop, which cancels its running calls
 		c.advanceTo("00:05:00")

@@ -58,6 +58,8 @@ type leader struct {
 	writing bool // a write to the ODB is in flight
 	pollDue bool // the next step should poll
 	stats   leaderStats
+
+	decisions []pendingDecision // they wait until no write is in flight
 }
 
 // runAsLeader schedules jobs until ctx is canceled or this node steps down.
@@ -119,6 +121,7 @@ func (l *leader) step() {
 		l.pollDue = false
 		l.pollChanges()
 	}
+	l.applyDecisions()
 	l.fireDue(now)
 	l.startQueued(now)
 	l.flush()

@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -117,6 +118,9 @@ func (l *leader) sendRequest(n *node, inFlight *bool, req crew.Ask, runsToStart 
 					l.log.DebugContext(l.ctx, "node is not responding to the scheduler", "node", n.name, "error", err)
 				}
 				l.handleRequestFailure(n, req)
+				if errors.Is(err, ErrNotSent) {
+					l.reassignUnsent(n, req.Number)
+				}
 				return
 			}
 			l.handleResponse(n, req, incarnation, resp)
@@ -129,6 +133,16 @@ func (l *leader) sendRequest(n *node, inFlight *bool, req crew.Ask, runsToStart 
 func (l *leader) handleRequestFailure(n *node, req crew.Ask) {
 	n.cancel, n.toConfirm = append(req.Cancel, n.cancel...), append(req.Written, n.toConfirm...)
 	n.backoffUntil = time.Now().Add(nodeBackoff)
+}
+
+// reassignUnsent reassigns the runs of n whose start command has not left this node. requestSeq is the number of
+// the request that had their commands, or startNotSent.
+func (l *leader) reassignUnsent(n *node, requestSeq int64) {
+	for _, r := range n.runs {
+		if r.requestSeq == requestSeq {
+			l.handleNotStarted(n, r)
+		}
+	}
 }
 
 // checkNodes registers new nodes. It treats the runs of a node as lost once the node has been
@@ -147,6 +161,8 @@ func (l *leader) checkNodes() {
 		if n.silentSince.IsZero() || time.Since(n.silentSince) < nodeLostTimeout {
 			continue
 		}
+		n.pendingStarts = nil
+		l.reassignUnsent(n, startNotSent)
 		for _, r := range n.runs {
 			l.unassign(r)
 			l.handleLost(r, "node "+name+" stopped responding", nil)

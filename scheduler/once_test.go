@@ -77,6 +77,7 @@ func injectFaults(c *cluster, rng *rand.Rand, span time.Duration) {
 		} else {
 			spec["interval"] = r.Interval
 		}
+		spec["lost"] = "again"
 		c.job(name, spec)
 	}
 	c.advance(5 * time.Second)

@@ -145,12 +145,12 @@ func (l *leader) countFailure(r *run) {
 	l.buffer.states[j.id] = j
 }
 
-// handleLost retries or abandons an attempt whose outcome is unknown.
+// handleLost retries an attempt whose outcome is unknown, or leaves the run to an operator.
 func (l *leader) handleLost(r *run, reason string, onWritten func()) {
 	r.lostAttempts++
 	r.uncountedAttempts++
 	l.emit(EventLost, r, reason)
-	repeated := r.job.spec.Lost == "again" && r.lostAttempts < maxLostAttempts && !r.job.deleted && r.abortReason == ""
+	repeated := r.lostAttempts < maxLostAttempts && !r.job.deleted && r.abortReason == "" && l.mayRepeat(r)
 	if r.job.builtin == nil {
 		l.log.WarnContext(l.ctx, "outcome of a job run is unknown", "job", r.Name, "run", r.ID, "attempt", r.Attempt, "reason", reason, "repeated", repeated)
 	}
@@ -162,4 +162,17 @@ func (l *leader) handleLost(r *run, reason string, onWritten func()) {
 	}
 	r.State, r.Reason, r.Finished = odb.RunUnknown, reason, l.leaseHandle.Now()
 	l.finish(r, onWritten)
+}
+
+// mayRepeat reports whether the policy of r's job allows another attempt after an unknown outcome.
+func (l *leader) mayRepeat(r *run) bool {
+	if r.job.spec.Lost != "auto" || l.cfg.IsIntegration == nil {
+		return r.job.spec.Lost == "again"
+	}
+	isIntegration, err := l.cfg.IsIntegration(l.ctx, l.scheduled.snap, r.Service)
+	if err != nil {
+		l.log.WarnContext(l.ctx, "cannot tell whether a lost job run may be repeated", "job", r.Name, "run", r.ID, "error", err)
+		return false
+	}
+	return isIntegration
 }

@@ -42,7 +42,7 @@ func (l *leader) handleResponse(n *node, req crew.Ask, incarnation string, resp 
 		case holds[crew.Attempt{Run: r.ID, Attempt: r.Attempt}]:
 			l.recordRunStarted(r)
 		default:
-			l.handleMissingRun(n, r)
+			l.handleMissingRun(n, r, resp)
 		}
 	}
 	for _, one := range resp.Holds {
@@ -62,8 +62,7 @@ func (l *leader) handleReport(n *node, req crew.Ask, rep crew.Report, needsConfi
 	switch {
 	case n.received[rep.Attempt]: // already being written
 	case !needsConfirmation && current && r.requestSeq == req.Number: // the start command was rejected
-		r.reuseAttempt = true
-		l.handleRejected(n, r)
+		l.handleNotStarted(n, r)
 	case !needsConfirmation:
 	case current && rep.Refused:
 		r.uncountedAttempts++
@@ -78,6 +77,12 @@ func (l *leader) handleReport(n *node, req crew.Ask, rep crew.Report, needsConfi
 		n.received[rep.Attempt] = true
 		l.handleLateReport(n, rep, confirm)
 	}
+}
+
+// handleNotStarted reassigns a run whose start command n has never accepted. That attempt does not count.
+func (l *leader) handleNotStarted(n *node, r *run) {
+	r.reuseAttempt = true
+	l.handleRejected(n, r)
 }
 
 // handleRejected reassigns a run that n did not start, or queues it if no node is available.
@@ -96,14 +101,24 @@ func (l *leader) handleRejected(n *node, r *run) {
 
 // handleMissingRun handles a run that is assigned to n but absent from n's response. If the command to
 // start it never reached n, the run is reassigned; otherwise it counts as lost.
-func (l *leader) handleMissingRun(n *node, r *run) {
-	if r.requestSeq != 0 && r.incarnation == n.incarnation { // the start command never arrived and would now be rejected as stale
-		r.reuseAttempt = true
-		l.handleRejected(n, r)
+func (l *leader) handleMissingRun(n *node, r *run, resp crew.Answer) {
+	if l.wouldHold(r, resp) { // the start command never arrived and would now be rejected as stale
+		l.handleNotStarted(n, r)
 		return
 	}
 	l.unassign(r)
 	l.handleLost(r, "node "+n.name+" stopped before the run finished", nil)
+}
+
+// wouldHold reports whether the process that sent resp is the only one that can have received r's start command.
+func (l *leader) wouldHold(r *run, resp crew.Answer) bool {
+	if r.requestSeq != 0 {
+		return r.incarnation == resp.Since
+	}
+	// An earlier leader has claimed r. The uptime alone proves nothing, because a reboot can set the clock back.
+	knewLeader := resp.FirstTerm != 0 && resp.FirstTerm <= r.Term
+	processStart := l.leaseHandle.Now().Add(-resp.Uptime)
+	return r.State == odb.RunClaimed && knewLeader && processStart.Before(r.Claimed)
 }
 
 // recordRunStarted records in the run table that r has started. It does nothing if r was assigned to its node
@@ -131,7 +146,8 @@ func (l *leader) handleLateReport(n *node, rep crew.Report, confirm func()) {
 		}
 		l.post(func() {
 			same := err == nil && row.Attempt == rep.Attempt.Attempt && row.Node == n.name
-			if !same || row.State != odb.RunUnknown || rep.State == odb.RunUnknown {
+			retried := l.runs[rep.Run] != nil // by an operator, since the row was read
+			if !same || retried || row.State != odb.RunUnknown || rep.State == odb.RunUnknown {
 				confirm()
 				return
 			}

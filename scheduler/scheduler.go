@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync"
 	"time"
@@ -23,6 +24,9 @@ type Store interface {
 	// History returns the configuration revisions that match q, with their changes.
 	History(ctx context.Context, q odb.HistoryQuery) ([]odb.Revision, error)
 }
+
+// ErrNotSent marks an error of [Crew.Ask] after which the worker has certainly received no part of the request.
+var ErrNotSent = errors.New("the request was not sent")
 
 // Crew is the worker pool: it carries the scheduler leader's requests to the job workers of all nodes,
 // including this node.
@@ -56,7 +60,7 @@ type Own struct {
 	Do func(ctx context.Context) (string, error)
 }
 
-// Config configures a [Scheduler]. Candidate, OnEvent, OnRun and Clock may be nil.
+// Config configures a [Scheduler]. Candidate, IsIntegration, OnEvent, OnRun and Clock may be nil.
 type Config struct {
 	Node  string // name of this node
 	Store Store
@@ -70,6 +74,8 @@ type Config struct {
 	// Succeeds is true if every earlier process of this node is known to have exited. The scheduler then does
 	// not wait for the lease of such a process to expire.
 	Succeeds bool
+	// IsIntegration reports whether a service is an integration, whose lost runs are repeated under lost=auto.
+	IsIntegration func(ctx context.Context, snap *odb.Snapshot, service string) (bool, error)
 	// OnEvent receives the scheduler's events. It must not block.
 	OnEvent func(Event)
 	// OnRun receives each skipped or finished run once it is in the run table. It must not block.

@@ -113,7 +113,7 @@ type Run struct {
 	Job      string          `json:"job"`
 	Planned  time.Time       `json:"planned"`
 	Origin   string          `json:"origin" jsonschema:"schedule, backfill, hand or job"`
-	State    string          `json:"state" jsonschema:"planned, claimed, started, done, failed, timed_out, unknown or skipped"`
+	State    string          `json:"state" jsonschema:"planned, claimed, started, done, failed, timed_out, unknown, dismissed or skipped"`
 	Reason   string          `json:"reason,omitempty"`
 	Started  time.Time       `json:"started,omitzero"`
 	Finished time.Time       `json:"finished,omitzero"`

@@ -99,6 +99,36 @@ func TestTodoCommandsCompleteMessages(t *testing.T) {
 	d.wantEffects(map[string]int{"lost": 1, "down": 2, "corrected": 1, "buggy": 1})
 }
 
+func TestTodoCommandsCompleteJobRuns(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	options := nodetest.Options{Dir: testkit.DataDir(t), Settings: map[string]string{"drain_timeout": "1s"}}
+	d := newTodoDesk(t, options)
+	runs, effects := map[string]string{}, map[string]int{}
+	for _, job := range []string{"missing", "done"} {
+		d.Apply("{kind: job, name: " + job + ", spec: {service: nightly, cron: '0 0 29 2 *'}}")
+		runs[job] = kittest.Must(d.API.RunJob(t.Context(), job, nil))(t).ID
+		effects[runs[job]] = 1
+	}
+	d.wantEffects(effects)
+	kittest.Check(t, d.Stop())
+	d.Node = nodetest.Start(t, options)
+	d.await("job_run settle missing 1", "job_run settle done 1")
+	d.awaitFindings("job-failed missing", "job-failed done")
+	d.wantEffects(effects)
+
+	retry, dismiss := d.printed("settle missing", "job retry"), d.printed("settle missing", "job dismiss")
+	d.enterTwice(retry)
+	d.enter(command.ExitConflict, dismiss)
+	d.enterTwice(d.printed("settle done", "job dismiss"))
+	effects[runs["missing"]] = 2 // the path is the idempotency key
+	d.wantEffects(effects)
+	d.await()
+	d.awaitFindings()
+	kittest.WantText(t, d.signalbox("runs", "--state", "dismissed"), "local dismissed it")
+	kittest.WantText(t, d.signalbox("messages", "--job", "done"), "discarded")
+}
+
 const todoIntegration = `version: 1
 name: stock
 source:

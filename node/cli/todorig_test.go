@@ -34,6 +34,10 @@ const post = (ctx: any, path: string, o: any) => {
 const id = (o: any) => o.id;
 export const call = service({ name: "call", handle: (ctx, o: any) => post(ctx, o.path, o) });
 export const pay = service({ name: "pay", handle: (ctx, o: any) => ctx.once("pay/" + o.id, () => post(ctx, o.path, o)) });
+export const nightly = service({ name: "nightly", timeout: "5m", handle(ctx) {
+  post(ctx, ctx.job!.run, {});
+  while (ctx.job!.attempt === 1) Math.random();
+} });
 export const check = service({ name: "check", handle(ctx, o: any) {
   if (!ctx.conn.http("partner").get("/" + o.path).ok) throw new Error("not ready");
   return post(ctx, o.path, o);

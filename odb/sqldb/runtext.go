@@ -6,7 +6,7 @@ import "strings"
 const runsAtOnce = 32
 
 // runStates is how many states a run can have.
-const runStates = 8
+const runStates = 9
 
 // What a run is planned as, and what becomes of it.
 const (

@@ -71,4 +71,9 @@ type Answer struct {
 	Holds []Attempt `json:"holds"`
 	Ended []Report  `json:"ended"` // reports numbered above Ask.Heard, and one per rejected start command
 	Last  int64     `json:"last"`  // number of the last report in Ended
+
+	// FirstTerm is the term of the first request that the process received, and Uptime is its age. They tell a
+	// new leader whether the process would know of an attempt that an earlier leader has assigned.
+	FirstTerm int64         `json:"first_term,omitempty"`
+	Uptime    time.Duration `json:"uptime,omitempty"`
 }

@@ -52,10 +52,12 @@ type Config struct {
 type Worker struct {
 	cfg         Config
 	incarnation string // random ID of this worker process
+	created     time.Time
 	calls       sync.WaitGroup
 
 	mu           sync.Mutex
 	runCtx       context.Context // nil before Run
+	firstTerm    int64
 	term         int64
 	lastRequest  int64 // highest Ask.Number in the term
 	running      map[string]*task
@@ -86,7 +88,7 @@ func New(cfg Config) *Worker {
 	if cfg.Track == nil {
 		cfg.Track = func(Order) func() { return func() {} }
 	}
-	return &Worker{cfg: cfg, incarnation: odb.NewID(), running: map[string]*task{}, changed: make(chan struct{})}
+	return &Worker{cfg: cfg, incarnation: odb.NewID(), created: time.Now(), running: map[string]*task{}, changed: make(chan struct{})}
 }
 
 // Ask handles a request from the scheduler leader and responds with the worker's unfinished attempts and new
@@ -98,6 +100,7 @@ func (w *Worker) Ask(ctx context.Context, req Ask) Answer {
 	if req.Term < w.term {
 		return Answer{Term: w.term, Since: w.incarnation}
 	}
+	w.firstTerm = cmp.Or(w.firstTerm, req.Term)
 	stale := req.Term == w.term && req.Number < w.lastRequest
 	if !stale {
 		w.term, w.lastRequest = req.Term, req.Number
@@ -162,6 +165,7 @@ func (w *Worker) broadcast() {
 // lastReceived. The caller holds mu.
 func (w *Worker) buildResponse(lastReceived int64, rejected []Report) Answer {
 	resp := Answer{Term: w.term, Since: w.incarnation, Holds: make([]Attempt, 0, len(w.running)+len(w.reports)), Ended: rejected, Last: lastReceived}
+	resp.FirstTerm, resp.Uptime = w.firstTerm, time.Since(w.created)
 	for _, t := range w.running {
 		resp.Holds = append(resp.Holds, t.Attempt)
 	}

@@ -223,7 +223,7 @@ func (e *explainer) summaryRun() *odb.Run {
 			last = r
 		}
 	}
-	if last != nil && (last.State == odb.RunSkipped || last.State == odb.RunUnknown) {
+	if last != nil && (last.State == odb.RunSkipped || last.State == odb.RunUnknown || last.State == odb.RunDismissed) {
 		return last
 	}
 	return nil
@@ -263,7 +263,7 @@ func (e *explainer) explainRun(r *odb.Run) string {
 			what = "timed out"
 		}
 		return fmt.Sprintf("The job ran at %s%s, but %s%s (correlation ID %s).", at, onNodeText(r.Node), what, reason, r.CID)
-	case odb.RunUnknown:
+	case odb.RunUnknown, odb.RunDismissed:
 		return fmt.Sprintf("The outcome of the run at %s is unknown%s.", at, reason)
 	case odb.RunSkipped:
 		return fmt.Sprintf("The run at %s was skipped%s.", at, reason)

@@ -191,6 +191,7 @@ import type {
   RotateKeys,
   Rotation,
   Run,
+  RunDecision,
   RunJob,
   SQLColumns,
   SQLTables,
@@ -522,6 +523,12 @@ export const discardDrift = /* @__PURE__ */ operation<{
 export const discardMessages = /* @__PURE__ */ operation<{
   body: Discard
 }, DiscardedMessages>('POST', '/messages/discard')
+
+/** Record that a job run whose outcome is unknown needs no further attempt. */
+export const dismissRun = /* @__PURE__ */ operation<{
+  id: string
+  body: RunDecision
+}, Run>('POST', '/runs/{id}/dismiss')
 
 /** Download a file of a backup schedule. A response that is shorter than its Content-Length has failed. */
 export const downloadBackup = /* @__PURE__ */ rawOperation<{
@@ -1005,7 +1012,7 @@ export const listRenewals = /* @__PURE__ */ operation<Record<string, never>, Lis
 export const listRuns = /* @__PURE__ */ operation<{
   /** filter by job */
   job?: string
-  /** filter by state: planned, claimed, started, done, failed, timed_out, unknown or skipped; may be repeated */
+  /** filter by state: planned, claimed, started, done, failed, timed_out, unknown, dismissed or skipped; may be repeated */
   state?: readonly string[]
   /** filter by origin: schedule, backfill, hand or job */
   origin?: string
@@ -1413,6 +1420,12 @@ export const resumeTargetQueue = /* @__PURE__ */ operation<{
 export const resumeWorkflowRuns = /* @__PURE__ */ operation<{
   body: WorkflowAction
 }, List<WorkflowOutcome>>('POST', '/workflow-runs/resume')
+
+/** Start another attempt of a job run whose outcome is unknown, with the same idempotency key. */
+export const retryRun = /* @__PURE__ */ operation<{
+  id: string
+  body: RunDecision
+}, Run>('POST', '/runs/{id}/retry')
 
 /** Retry the step or the function of parked workflow runs. Returns one outcome per run. */
 export const retryWorkflowRuns = /* @__PURE__ */ operation<{

@@ -2282,7 +2282,7 @@ export interface Run {
   planned: string;
   /** schedule, backfill, hand or job */
   origin: string;
-  /** planned, claimed, started, done, failed, timed_out, unknown or skipped */
+  /** planned, claimed, started, done, failed, timed_out, unknown, dismissed or skipped */
   state: string;
   reason?: string;
   started?: string;
@@ -6590,6 +6590,12 @@ export interface ConsentFinish {
   response: string;
 }
 
+/** RunDecision names what an operator has examined. */
+export interface RunDecision {
+  /** the attempt that was checked in the remote system; the request fails if the run has had another since */
+  attempt?: number;
+}
+
 /** Mailbox is the body of [ConnectMailbox]. */
 export interface Mailbox {
   /** microsoft or google */
@@ -6863,7 +6869,7 @@ export interface TodoList {
 
 /** TodoGap says why items may be missing. */
 export interface TodoGap {
-  /** workflows, outcomes, messages, integrations, pauses or join_requests */
+  /** workflows, outcomes, jobs, messages, integrations, pauses or join_requests */
   source: string;
   /** the nodes that did not respond */
   nodes?: string[];
@@ -6874,7 +6880,7 @@ export interface TodoGap {
 export interface TodoItem {
   /** the same in every list that has the item */
   id: string;
-  /** approval, outcome, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others */
+  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others */
   kind: string;
   /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
   subject: string;
@@ -6911,6 +6917,8 @@ export interface TodoItem {
   runs?: TodoRun[];
   /** outcome: the oldest 20 */
   outcomes?: OnceRecord[];
+  /** job_run: the oldest 20 */
+  job_runs?: TodoJobRun[];
   /** rejected_records: the oldest 20 */
   records?: TodoRecord[];
   /** failed_messages: their group, whose cause selects them */
@@ -6943,6 +6951,17 @@ export interface TodoRun {
   problem?: string;
   /** those that the state of a parked, failed or paused run allows */
   actions?: string[];
+}
+
+/** TodoJobRun is a run of the item's job. */
+export interface TodoJobRun {
+  /** also its idempotency key */
+  id: string;
+  /** pass it to the action, which then fails if another operator was first */
+  attempt: number;
+  planned: string;
+  /** why its outcome is unknown */
+  reason: string;
 }
 
 /** TodoRecord is a rejected record of the item's integration. */

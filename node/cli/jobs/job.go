@@ -16,7 +16,7 @@ import (
 
 func newJob(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "job", Short: "Run, cancel, pause, resume, backfill and explain a job",
+		Use: "job", Short: "Run, cancel, retry, pause, resume, backfill and explain a job",
 		Long: `These commands control jobs without changing their definitions.
 
 Pausing a job suspends its scheduled runs; manual runs still work. Runs that
@@ -25,7 +25,7 @@ up.`,
 		Example: `  signalbox job run nightly
   signalbox job pause --all --until 2h
   signalbox job why nightly yesterday 02:30`,
-	}, newRun(a), newCancel(a), newPause(a), newResume(a), newBackfill(a), newWhy(a))
+	}, newRun(a), newCancel(a), newRetry(a), newDismiss(a), newPause(a), newResume(a), newBackfill(a), newWhy(a))
 }
 
 func newRun(a *app) *cobra.Command {

@@ -14,7 +14,7 @@ import (
 )
 
 // runStates are what a run can be in.
-var runStates = []string{"planned", "claimed", "started", "done", "failed", "timed_out", "unknown", "skipped"}
+var runStates = []string{"planned", "claimed", "started", "done", "failed", "timed_out", "unknown", "dismissed", "skipped"}
 
 func newRuns(a *app) *cobra.Command {
 	var q client.RunQuery
@@ -145,6 +145,7 @@ func (a *app) outcome(r client.Run) error {
 	if r.State != "done" {
 		what := map[string]string{
 			"failed": "the run failed", "timed_out": "the run timed out", "skipped": "the run was skipped", "unknown": "the outcome is unknown",
+			"dismissed": "the outcome is unknown",
 		}[r.State]
 		reason := screen.Pick(r.Reason == "", "", ": "+r.Reason)
 		return command.Failf(command.ExitFailed, "run job %s: %s%s%s", r.Job, what, reason, screen.Pick(r.CID == "", "", "\ncid: "+r.CID)).

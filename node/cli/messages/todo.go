@@ -20,10 +20,10 @@ func newTodo(a *app) *cobra.Command {
 	withContent := false
 	cmd := &cobra.Command{
 		Use: "todo", Short: "List what waits for a person, with the commands that complete it",
-		Long: `Lists approvals, unknown outcomes, parked and failed runs, failed messages,
-rejected records, changed inputs, pauses and join requests. Equal items are one
-entry with a count. Stopped queues come first, then the items with a deadline,
-then the oldest.
+		Long: `Lists approvals, unknown outcomes, interrupted job runs, parked and failed runs,
+failed messages, rejected records, changed inputs, pauses and join requests.
+Equal items are one entry with a count. Stopped queues come first, then the
+items with a deadline, then the oldest.
 
 Each entry has the commands that complete it. Choose the one that applies, and
 replace its words in capitals. A viewer sees only the counts. A command skips
@@ -115,6 +115,8 @@ func describeItem(item todo.TodoItem) string {
 		return "the positions in its table have restarted"
 	case todo.KindOutcome:
 		return screen.Plural(item.Count, "unknown outcome") + screen.Pick(item.Connection == "", "", " on "+item.Connection)
+	case todo.KindJobRun:
+		return screen.Plural(item.Count, "job run") + " with an unknown outcome"
 	case todo.KindRemoval:
 		return "removal of " + screen.Plural(item.Count, "row")
 	case todo.KindPaused:

@@ -72,6 +72,8 @@ func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covere
 		return approvalChoices(item, withContent), int64(len(item.Runs))
 	case item.Kind == todo.KindOutcome:
 		return outcomeChoices(item, withContent), int64(len(item.Outcomes))
+	case len(item.JobRuns) > 0:
+		return jobRunChoices(item), int64(len(item.JobRuns))
 	case item.Kind == todo.KindParkedRun && item.Action == todo.ActionSettle:
 		return unknownStepChoices(item), int64(len(item.Runs))
 	case item.Kind == todo.KindParkedRun && len(item.Runs) > 0:
@@ -152,6 +154,20 @@ func unknownStepChoices(item todo.TodoItem) (choices []choice) {
 		default:
 			choices = append(choices, choose("if not:", decide(api.RunSettle).with("--fail", "it did not happen")))
 		}
+	}
+	return choices
+}
+
+func jobRunChoices(item todo.TodoItem) (choices []choice) {
+	for _, run := range item.JobRuns {
+		decide := func(verb string) suggestion {
+			return suggest("job "+verb, run.ID).with("--attempt", strconv.Itoa(run.Attempt))
+		}
+		choices = append(choices,
+			choose("planned for "+screen.LocalTime(run.Planned)+": "+run.Reason),
+			choose("if its work was done, or is no longer needed:", decide("dismiss")),
+			choose("if not:", decide("retry")),
+		)
 	}
 	return choices
 }

@@ -167,6 +167,8 @@ func (s *site) actions(w markedWork) []action {
 		{"pauseJob", []request{{fill: "nightly", body: empty}}},
 		{"resumeJob", fills("nightly")},
 		{"cancelRun", fills(w.jobRun)},
+		{"retryRun", []request{{fill: w.jobRun, body: empty}}},
+		{"dismissRun", []request{{fill: w.jobRun, body: empty}}},
 		{"resendMessages", []request{{body: api.Resend{Query: &api.MessageQuery{Unresolved: true}}}}},
 		{"settleOnce", bodies(w.outcomes[1:4], func(key string) api.OnceDecision { return api.OnceDecision{Key: key} })},
 		{"releaseOnce", bodies(w.outcomes, func(key string) api.OnceDecision { return api.OnceDecision{Key: key} })},

@@ -188,7 +188,7 @@ var Backfill = wire.Op[wire.NameAndBody[api.Backfill], api.Backfilled]{
 // ListRunsInput is the input of [ListRuns].
 type ListRunsInput struct {
 	Job    string        `query:"job" help:"filter by job"`
-	State  []string      `query:"state" help:"filter by state: planned, claimed, started, done, failed, timed_out, unknown or skipped; may be repeated"`
+	State  []string      `query:"state" help:"filter by state: planned, claimed, started, done, failed, timed_out, unknown, dismissed or skipped; may be repeated"`
 	Origin odb.RunOrigin `query:"origin" help:"filter by origin: schedule, backfill, hand or job"`
 	From   time.Time     `query:"from" help:"only runs scheduled at or after this time ({time})"`
 	To     time.Time     `query:"to" help:"only runs scheduled before this time ({time})"`
@@ -223,4 +223,35 @@ var CancelRun = wire.Op[wire.ID, api.Run]{
 	Role:    odb.Operator,
 	Effect:  wire.Mutating,
 	Summary: "Cancel a pending or running job run. It is not retried.",
+}
+
+// RunDecision names what an operator has examined.
+type RunDecision struct {
+	Attempt int `json:"attempt,omitempty" jsonschema:"the attempt that was checked in the remote system; the request fails if the run has had another since"`
+}
+
+// DecideRunInput is the input of [RetryRun] and [DismissRun].
+type DecideRunInput struct {
+	ID   string      `path:"id"`
+	Body RunDecision `body:"json"`
+}
+
+// RetryRun is POST /runs/{id}/retry.
+var RetryRun = wire.Op[DecideRunInput, api.Run]{
+	ID:      "retryRun",
+	Method:  http.MethodPost,
+	Path:    "/runs/{id}/retry",
+	Role:    odb.Operator,
+	Effect:  wire.Mutating,
+	Summary: "Start another attempt of a job run whose outcome is unknown, with the same idempotency key.",
+}
+
+// DismissRun is POST /runs/{id}/dismiss.
+var DismissRun = wire.Op[DecideRunInput, api.Run]{
+	ID:      "dismissRun",
+	Method:  http.MethodPost,
+	Path:    "/runs/{id}/dismiss",
+	Role:    odb.Operator,
+	Effect:  wire.Mutating,
+	Summary: "Record that a job run whose outcome is unknown needs no further attempt.",
 }

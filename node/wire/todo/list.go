@@ -14,6 +14,7 @@ import (
 const (
 	KindApproval        = "approval"         // runs that wait for a person's signal
 	KindOutcome         = "outcome"          // operations that may have happened
+	KindJobRun          = "job_run"          // runs of a job whose outcome is unknown
 	KindPositionReset   = "position_reset"   // a SQL channel's table has new rows behind the saved position
 	KindParkedRun       = "parked_run"       // runs that cannot continue
 	KindFailedRuns      = "failed_runs"      // failed runs that are neither rerun nor closed
@@ -57,6 +58,7 @@ const ReasonQueueStopped = "queue_stopped"
 const (
 	SourceWorkflows    = "workflows"
 	SourceOutcomes     = "outcomes"
+	SourceJobs         = "jobs"
 	SourceMessages     = "messages"
 	SourceIntegrations = "integrations"
 	SourcePauses       = "pauses"
@@ -78,7 +80,7 @@ type TodoList struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 
 // TodoGap says why items may be missing.
 type TodoGap struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
-	Source string   `json:"source" jsonschema:"workflows, outcomes, messages, integrations, pauses or join_requests"`
+	Source string   `json:"source" jsonschema:"workflows, outcomes, jobs, messages, integrations, pauses or join_requests"`
 	Nodes  []string `json:"nodes,omitempty" jsonschema:"the nodes that did not respond"`
 	Detail string   `json:"detail"`
 }
@@ -86,7 +88,7 @@ type TodoGap struct { //nolint:revive // TypeScript and OpenAPI have one namespa
 // TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due.
 type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID      string    `json:"id" jsonschema:"the same in every list that has the item"`
-	Kind    string    `json:"kind" jsonschema:"approval, outcome, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others"`
+	Kind    string    `json:"kind" jsonschema:"approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others"`
 	Subject string    `json:"subject" jsonschema:"name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node"`
 	Count   int64     `json:"count"`
 	Since   time.Time `json:"since,omitzero" jsonschema:"when the oldest began to wait; absent if that is unknown"`
@@ -109,6 +111,7 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 
 	Runs     []TodoRun         `json:"runs,omitempty" jsonschema:"approval, parked_run, failed_runs and paused: up to 20 of the runs"`
 	Outcomes []api.OnceRecord  `json:"outcomes,omitempty" jsonschema:"outcome: the oldest 20"`
+	JobRuns  []TodoJobRun      `json:"job_runs,omitempty" jsonschema:"job_run: the oldest 20"`
 	Records  []TodoRecord      `json:"records,omitempty" jsonschema:"rejected_records: the oldest 20"`
 	Failure  *api.FailureGroup `json:"failure,omitempty" jsonschema:"failed_messages: their group, whose cause selects them"`
 	Messages []api.Message     `json:"messages,omitempty" jsonschema:"failed_messages: up to 20 to use instead of the cause, if others in the group wait for an unknown outcome; resend them with skip_resolved"`
@@ -129,6 +132,14 @@ type TodoRun struct { //nolint:revive // TypeScript and OpenAPI have one namespa
 	Ask      string    `json:"ask,omitempty" jsonschema:"of an approval: the question; only from /todo/content"`
 	Problem  string    `json:"problem,omitempty" jsonschema:"of a parked run: what is wrong; of the first failed run: its error"`
 	Actions  []string  `json:"actions,omitempty" jsonschema:"those that the state of a parked, failed or paused run allows"`
+}
+
+// TodoJobRun is a run of the item's job.
+type TodoJobRun struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
+	ID      string    `json:"id" jsonschema:"also its idempotency key"`
+	Attempt int       `json:"attempt" jsonschema:"pass it to the action, which then fails if another operator was first"`
+	Planned time.Time `json:"planned"`
+	Reason  string    `json:"reason" jsonschema:"why its outcome is unknown"`
 }
 
 // TodoRecord is a rejected record of the item's integration.

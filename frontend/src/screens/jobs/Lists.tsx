@@ -46,7 +46,7 @@ export function JobList({ cluster, jobs }: { cluster: Cluster; jobs: readonly Jo
   )
 }
 
-const states = ['planned', 'claimed', 'started', 'done', 'failed', 'timed_out', 'unknown', 'skipped']
+const states = ['planned', 'claimed', 'started', 'done', 'failed', 'timed_out', 'unknown', 'dismissed', 'skipped']
 
 const runColumns = (): ShownColumn<Run>[] => [
   { id: 'job', title: t('jobs.job'), standard: true, least: 170, value: (row) => row.job },

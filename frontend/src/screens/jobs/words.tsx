@@ -4,17 +4,17 @@ import { StatusBadge, type Tone } from '../../shared/ui/Status'
 import { type Key, t } from '../../text'
 
 /** The sign of a run's state, for the chart. */
-export const signs: Readonly<Record<string, string>> = { planned: '…', claimed: '…', started: '▶', done: '✓', failed: '✕', timed_out: '✕', unknown: '?', skipped: '–' }
+export const signs: Readonly<Record<string, string>> = { planned: '…', claimed: '…', started: '▶', done: '✓', failed: '✕', timed_out: '✕', unknown: '?', dismissed: '–', skipped: '–' }
 
 const states: Readonly<Record<string, Key>> = {
   planned: 'jobs.run.planned', claimed: 'jobs.run.claimed', started: 'jobs.run.started', done: 'jobs.run.done',
-  failed: 'jobs.run.failed', timed_out: 'jobs.run.timed_out', unknown: 'jobs.run.unknown', skipped: 'jobs.run.skipped',
+  failed: 'jobs.run.failed', timed_out: 'jobs.run.timed_out', unknown: 'jobs.run.unknown', dismissed: 'jobs.run.dismissed', skipped: 'jobs.run.skipped',
 }
 
 /** A state that this page does not know yet is shown as it comes. */
 export const runText = (state: string): string => (states[state] ? t(states[state]) : state)
 
-const runTones: Readonly<Record<string, Tone>> = { planned: 'waiting', claimed: 'waiting', started: 'running', done: 'ok', failed: 'critical', timed_out: 'critical', skipped: 'stopped' }
+const runTones: Readonly<Record<string, Tone>> = { planned: 'waiting', claimed: 'waiting', started: 'running', done: 'ok', failed: 'critical', timed_out: 'critical', dismissed: 'stopped', skipped: 'stopped' }
 
 export const RunMark = ({ state }: { state: string }) => <StatusBadge tone={runTones[state] ?? 'unknown'} label={runText(state)} code={state} />
 

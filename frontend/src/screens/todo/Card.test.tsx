@@ -70,3 +70,21 @@ it.each([
   act(() => [...box.querySelectorAll('button')].find((one) => one.textContent === button)?.click())
   expect(start).toHaveBeenCalledWith({ type: 'removal', cluster, integration: 'stock', removal, verb: 'confirm' })
 })
+
+it('a job run is decided by its ID and attempt', async () => {
+  vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ items: [] })))
+  const box = document.createElement('div')
+  const root = createRoot(box)
+  onTestFinished(() => {
+    act(() => root.unmount())
+    vi.unstubAllGlobals()
+  })
+  const run = { id: 'r1', attempt: 2, planned: new Date().toISOString(), reason: 'node n2 stopped responding' }
+  const item: TodoItem = { id: 'j', kind: 'job_run', action: 'settle', role: 'operator', subject: 'nightly', count: 1, job_runs: [run] }
+  const start = vi.fn()
+  const card = <ItemCard cluster={cluster} current item={item} start={start} />
+  await act(async () => root.render(<QueryClientProvider client={new QueryClient()}><MantineProvider env="test">{card}</MantineProvider></QueryClientProvider>))
+  expect(box.textContent).toContain('Job nightly: 1 run with an unknown outcome')
+  for (const button of box.querySelectorAll('button')) act(() => button.click())
+  expect(start.mock.calls).toEqual(['dismiss', 'retry'].map((verb) => [{ type: 'jobRun', cluster, job: 'nightly', run, verb }]))
+})

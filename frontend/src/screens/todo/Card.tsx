@@ -11,6 +11,7 @@ import { helpOf, rolloutTitle, titleOf, waitingTargets } from '../../shared/todo
 import type { Task } from '../../shared/todo/task'
 import { ClusterTile } from '../../shared/ui/ClusterTile'
 import { roleName, t } from '../../text'
+import { JobRuns } from './JobRuns'
 import { ChangedInput, FailedMessages, Outcomes, Records } from './Messages'
 import { JoinRequest, Other, Paused } from './Operations'
 import type { ItemProps } from './parts'
@@ -20,7 +21,8 @@ import { Removal } from './Removal'
 import { Approvals, FailedRuns, ParkedRuns } from './Runs'
 
 const bodies: Readonly<Record<string, ComponentType<ItemProps>>> = {
-  approval: Approvals, outcome: Outcomes, position_reset: PositionReset, parked_run: ParkedRuns, failed_runs: FailedRuns, rejected_records: Records,
+  approval: Approvals, outcome: Outcomes, job_run: JobRuns, position_reset: PositionReset,
+  parked_run: ParkedRuns, failed_runs: FailedRuns, rejected_records: Records,
   changed_input: ChangedInput, failed_messages: FailedMessages, removal: Removal, paused: Paused, join_request: JoinRequest,
 }
 

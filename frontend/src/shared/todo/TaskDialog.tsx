@@ -8,6 +8,7 @@ import { DecideJoin } from '../nodes/DecideJoin'
 import { Decide } from '../outcomes/Decide'
 import { CorrectListedRecord } from '../records/CorrectListedRecord'
 import { ListedRunsDialog } from '../workflows/ListedRunsDialog'
+import { DecideJobRun } from './DecideJobRun'
 import { DecidePosition } from './DecidePosition'
 import { DecideRemoval } from './DecideRemoval'
 import { ResumeJob } from './ResumeJob'
@@ -21,6 +22,7 @@ export function TaskDialog({ task, onClose }: { task: Task; onClose: () => void 
   if (task.type === 'correct') return <CorrectDialog stay {...task} onClose={onClose} />
   if (task.type === 'join') return <DecideJoin {...task} onClose={onClose} />
   if (task.type === 'removal') return <DecideRemoval {...task} onClose={onClose} />
+  if (task.type === 'jobRun') return <DecideJobRun {...task} onClose={onClose} />
   if (task.type === 'position') return <DecidePosition {...task} onClose={onClose} />
   if ('name' in task) return task.type === 'job' ? <ResumeJob {...task} onClose={onClose} /> : <ResumeSchedule {...task} onClose={onClose} />
   return task.type === 'resend' ? <ResendDialog cluster={cluster} {...task.selection} onClose={onClose} /> : <Discard cluster={cluster} {...task.selection} onClose={onClose} />

@@ -1,5 +1,5 @@
 // What a button of the to-do list opens. A task is a copy, so its dialog outlives the item.
-import type { Cluster, OnceRecord, TodoItem, TodoRun } from '../../api/types'
+import type { Cluster, OnceRecord, TodoItem, TodoJobRun, TodoRun } from '../../api/types'
 import { failuresUntil } from '../messages/listed'
 import type { Verb } from '../outcomes/queries'
 import type { Draft } from '../workflows/actions'
@@ -21,6 +21,7 @@ export type Task = { cluster: Cluster } & (
   | { type: 'resend' | 'discard'; selection: Selection }
   | { type: 'join'; request: { id: string; name: string; code: string }; verb: 'approve' | 'refuse' }
   | { type: 'removal'; integration: string; removal: NonNullable<TodoItem['removal']>; verb: 'confirm' | 'decline' }
+  | { type: 'jobRun'; job: string; run: TodoJobRun; verb: 'retry' | 'dismiss' }
   | { type: 'position'; channel: string; position: NonNullable<TodoItem['position']>; from: 'start' | 'saved' }
   | { type: 'job' | 'backup'; name: string }
 )

@@ -41,7 +41,7 @@ export const causes = {
   'cause.host_not_found': 'Der Hostname wurde nicht gefunden. Prüfen Sie die Schreibweise.',
   'cause.host_unreachable': 'Der Host ist nicht erreichbar. Prüfen Sie Adresse, Netzwerk und VPN.',
   'cause.job_failures': 'Nach zu vielen aufeinanderfolgenden fehlgeschlagenen Läufen pausiert. Beheben Sie die Ursache und heben Sie dann die Pause auf.',
-  'cause.job_run_unknown': 'Der Knoten fiel während des letzten Laufs aus, der nicht wiederholt wird. Prüfen Sie das Zielsystem und starten Sie den Job erneut, falls seine Arbeit fehlt.',
+  'cause.job_run_unknown': 'Ein Knoten fiel während eines Laufs aus. Prüfen Sie das Zielsystem und wiederholen oder verwerfen Sie dann den Lauf unter „Aufgaben“.',
   'cause.job_waiting': 'Der Lauf wartet auf einen früheren Lauf, seine Gruppe oder einen Knoten. Prüfen Sie, was noch läuft.',
   'cause.login_failed': 'Der Server wurde erreicht, aber die Anmeldung ist fehlgeschlagen. Prüfen Sie die Anmeldeeinstellungen und den Port.',
   'cause.login_rejected': '{connection} lehnt die Anmeldung ab. Prüfen Sie die Zugangsdaten und testen Sie dann die Verbindung.',

@@ -101,6 +101,7 @@ export const jobs = {
   'jobs.rule.faulty': 'Der Zeitplan ist ungültig. Siehe das markierte Feld.',
   'jobs.rule.none': 'Wählen Sie einen Zeitplan, um die nächsten Läufe zu sehen.',
   'jobs.run.claimed': 'Startet',
+  'jobs.run.dismissed': 'Verworfen',
   'jobs.run.done': 'Abgeschlossen',
   'jobs.run.failed': 'Fehlgeschlagen',
   'jobs.run.help': '{service} wird sofort einmal aufgerufen. Der Zeitplan bleibt unverändert.',

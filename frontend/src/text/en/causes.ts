@@ -40,7 +40,7 @@ export const causes = {
   'cause.host_not_found': 'The host name was not found. Check its spelling.',
   'cause.host_unreachable': 'The host cannot be reached. Check its address, the network and any VPN.',
   'cause.job_failures': 'Paused after too many consecutive failed runs. Fix their cause, then resume it.',
-  'cause.job_run_unknown': 'The node failed during the last run, which is not repeated. Check the remote system, and run the job again if its work is missing.',
+  'cause.job_run_unknown': 'A node failed during a run. Check the remote system, then repeat or dismiss the run in To do.',
   'cause.job_waiting': 'The run waits for an earlier run, its group or a node. Check what is still running.',
   'cause.login_failed': 'The server was reached, but the login failed. Check the login settings and the port.',
   'cause.login_rejected': '{connection} rejects the login. Check its credentials, then test the connection.',

@@ -100,6 +100,7 @@ export const jobs = {
   'jobs.rule.faulty': 'The schedule is invalid. See the highlighted field.',
   'jobs.rule.none': 'Choose a schedule to see its next runs.',
   'jobs.run.claimed': 'Starting',
+  'jobs.run.dismissed': 'Dismissed',
   'jobs.run.done': 'Completed',
   'jobs.run.failed': 'Failed',
   'jobs.run.help': 'Calls {service} once, immediately. The schedule is not affected.',

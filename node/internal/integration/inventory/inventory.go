@@ -78,6 +78,19 @@ func (c *Cache) List(ctx context.Context, snap *odb.Snapshot, sources Sources) (
 	return all, failure
 }
 
+// IsIntegration reports whether a service belongs to an integration.
+func (c *Cache) IsIntegration(ctx context.Context, snap *odb.Snapshot, sources Sources, service string) (bool, error) {
+	spec, ok := odb.Find[*odb.ServiceSpec](snap, "service", service)
+	if !ok || spec.Engine != "typescript" {
+		return false, nil
+	}
+	p, err := c.read(ctx, spec.Hash, sources)
+	if err != nil {
+		return false, fmt.Errorf("read package %s: %w", spec.Package, err)
+	}
+	return p != nil, nil
+}
+
 func addTriggers(snap *odb.Snapshot, byService map[string]*Integration) {
 	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
 		switch in := byService[d.S.Service]; {

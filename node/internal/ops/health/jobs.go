@@ -43,11 +43,8 @@ func (e *evaluation) observeJobs() {
 
 func (e *evaluation) observeFailure(j *outlook.Job) {
 	state, last := e.ledger.states[j.ID], e.ledger.failed[j.ID]
-	if run, ok := e.ledger.unknown[j.ID]; ok {
-		e.add(unknownRun(j.Name, run))
-		return
-	}
 	if state.Failures == 0 && last.finished.IsZero() {
+		e.observeUndecidedRuns(j)
 		return
 	}
 	o := observe(api.ConditionJobFailed, "job", j.Name, fmt.Sprintf("The last run of job %s failed.", j.Name))
@@ -62,6 +59,18 @@ func (e *evaluation) observeFailure(j *outlook.Job) {
 	if !e.started.IsZero() && last.finished.After(e.started) && !last.finished.After(e.now) && !e.before.knows(o.Finding) {
 		return
 	}
+	e.add(o)
+}
+
+// observeUndecidedRuns reports the runs that To do lists. The scheduler does not count them as failures.
+func (e *evaluation) observeUndecidedRuns(j *outlook.Job) {
+	runs := e.ledger.undecided[j.ID]
+	if len(runs) == 0 {
+		return
+	}
+	o := observe(api.ConditionJobFailed, "job", j.Name, fmt.Sprintf("Job %s has %s with an unknown outcome.", j.Name, plural(int64(len(runs)), "run")))
+	o.Value, o.Since, o.Cause = float64(len(runs)), runs[0].Finished, base.NewCause(base.CauseJobRunUnknown)
+	o.Detail = "a node failed during the run; check the remote system, then retry or dismiss the run in To do"
 	e.add(o)
 }
 

@@ -35,7 +35,7 @@ type ledgerFacts struct {
 	jobs      *outlook.Outlook // nil if there are none
 	states    outlook.States
 	failed    map[string]failedRun // by job ID
-	unknown   map[string]odb.Run   // last runs with an unknown outcome, by job ID
+	undecided map[string][]odb.Run // runs with an unknown outcome, by job ID
 	waiting   []odb.Run            // oldest first
 	scheduled time.Time            // every run that was due up to here has been recorded
 
@@ -79,10 +79,6 @@ type ledger struct {
 
 	removedAt time.Time // when removed was read
 	edits     edits
-
-	superseded map[string]bool  // IDs of unknown runs that a finished run follows
-	lookedUp   map[string]int64 // by unknown run: the value of lookups when it was last checked
-	lookups    int64
 
 	outcomeCount   recount[map[string]int64]
 	failedRunCount recount[map[string]int64]
@@ -130,7 +126,8 @@ func (l *ledger) readJobs(ctx context.Context, store Store, snap *odb.Snapshot) 
 		return err
 	}
 	l.readFailures(ctx, store, states)
-	return l.readUnknownRuns(ctx, store)
+	l.undecided, _, err = outlook.UndecidedRuns(ctx, store.ListRuns)
+	return err
 }
 
 // readFailures looks up the last run of the jobs that are failing or were resumed. A job that it

@@ -53,6 +53,7 @@ type Sources struct {
 
 	ClusterPause func() *api.ClusterPause
 	JobStates    func(context.Context) ([]odb.JobState, error)
+	JobRuns      func(context.Context, odb.RunQuery) ([]odb.Run, error)
 	Backups      func(context.Context) ([]api.BackupSchedule, error)
 	JoinRequests func(context.Context) ([]odb.JoinRequest, error)
 }
@@ -89,6 +90,7 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	read(todowire.SourceWorkflows, l.addApprovals)
 	read(todowire.SourceWorkflows, l.addStoppedRuns)
 	read(todowire.SourceOutcomes, l.addOutcomes)
+	read(todowire.SourceJobs, l.addJobRuns)
 	read(todowire.SourceMessages, l.addFailedMessages)
 	read(todowire.SourcePauses, l.addPositionResets)
 	read(todowire.SourceIntegrations, l.addIntegrations)

@@ -58,6 +58,7 @@ func emptySources(t *testing.T, err error) Sources {
 		Removals:      func(context.Context, content.Permission) (map[string]integrations.Removal, error) { return nil, err },
 		ClusterPause:  func() *api.ClusterPause { return nil },
 		JobStates:     constant([]odb.JobState{}, err),
+		JobRuns:       func(context.Context, odb.RunQuery) ([]odb.Run, error) { return nil, err },
 		Backups:       constant([]api.BackupSchedule{}, err),
 		JoinRequests:  constant([]odb.JoinRequest{}, err),
 	}
@@ -97,7 +98,7 @@ func TestUnreadableStoresAreGaps(t *testing.T) {
 	for _, gap := range list.Incomplete {
 		got = append(got, gap.Source)
 	}
-	want := []string{"integrations", "join_requests", "messages", "outcomes", "pauses", "workflows"}
+	want := []string{"integrations", "jobs", "join_requests", "messages", "outcomes", "pauses", "workflows"}
 	if !slices.Equal(got, want) || len(list.Items) != 1 || strings.Contains(fmt.Sprint(list), "s3cret") {
 		t.Errorf("got %+v, want the pause, no secret, and the gaps %q", list, want)
 	}

@@ -3,12 +3,15 @@ package jobs
 import (
 	"context"
 	"fmt"
+	"net/http/httptrace"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/scheduler"
 	"signalbox.internal/scheduler/crew"
 )
 
@@ -69,12 +72,23 @@ func (n *nodes) isReady(v member.View) bool {
 	return inRotation && v.Meta.Jobs && v.Meta.Revision >= n.revision()
 }
 
-// Ask has a node's worker answer.
+// Ask implements scheduler.Crew.
 func (n *nodes) Ask(ctx context.Context, node string, a crew.Ask) (crew.Answer, error) {
 	v, ok := n.peers.View(node)
 	if !ok {
-		return crew.Answer{}, fmt.Errorf("%s is no longer a member of the cluster", node)
+		return crew.Answer{}, fmt.Errorf("%w: %s is no longer a member of the cluster", scheduler.ErrNotSent, node)
 	}
+	var connected atomic.Bool
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
+	answer, err := n.askInParts(ctx, v, a)
+	if err != nil && !v.Local && !connected.Load() {
+		return answer, fmt.Errorf("%w: %w", scheduler.ErrNotSent, err)
+	}
+	return answer, err
+}
+
+// askInParts sends a request in as many parts as its payloads need.
+func (n *nodes) askInParts(ctx context.Context, v member.View, a crew.Ask) (crew.Answer, error) {
 	var refused []crew.Report
 	for parts := inParts(a.Orders); ; parts = parts[1:] {
 		a.Orders = nil

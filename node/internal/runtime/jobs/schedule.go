@@ -36,6 +36,8 @@ type Config struct {
 	Stops    func() bool  // whether the node is about to stop
 	Revision func() int64 // of the configuration that the node runs
 	Own      []scheduler.Own
+	// IsIntegration is [scheduler.Config.IsIntegration].
+	IsIntegration func(ctx context.Context, snap *odb.Snapshot, service string) (bool, error)
 	// Payloads is how many bytes the payloads of runs in hand may have together; 0: any number.
 	Payloads int64
 	// OnNews is told, in a few words, of what happened to a node or to the schedule.
@@ -85,6 +87,8 @@ func New(cfg Config) (*Schedule, error) {
 		Candidate: func() bool { return cfg.Leads && (!cfg.Stops() || s.InHand() > 0) }, OnEvent: s.onEvent, OnRun: s.figures.count,
 		Alone:    func() bool { return len(cfg.Peers.Views()) <= 1 },
 		Succeeds: true, // it has the node's folder
+
+		IsIntegration: cfg.IsIntegration,
 	})
 	return s, err
 }
@@ -165,6 +169,9 @@ func (s *Schedule) Handle(mux *http.ServeMux) {
 	}))
 	mux.HandleFunc("POST /schedule/cancel", peer.Take(func(ctx context.Context, q cancelling) (bool, error) {
 		return s.scheduler.Cancel(ctx, q.Run, q.By), nil
+	}))
+	mux.HandleFunc("POST "+decidePath, peer.Take(func(ctx context.Context, d scheduler.Decision) (bool, error) {
+		return s.scheduler.Decide(ctx, d), nil
 	}))
 	mux.HandleFunc("GET /schedule", peer.Tell(func(context.Context) api.Schedule { return s.own() }))
 }

@@ -198,3 +198,18 @@ func TestTrouble(t *testing.T) {
 		t.Errorf("a cluster without a leader is told as %q", why)
 	}
 }
+
+// A run may start on another node only if its start command has certainly not arrived.
+func TestOnlyUnconnectedRequestsAreNotSent(t *testing.T) {
+	t.Parallel()
+	peers := peertest.New(t, "leader", "crashing")
+	peers[1].Mux.HandleFunc("POST /crew", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
+	crewNodes := &nodes{peers: peers[0].Nodes}
+	if _, err := crewNodes.Ask(t.Context(), "crashing", crew.Ask{}); err == nil || errors.Is(err, scheduler.ErrNotSent) {
+		t.Errorf("a request without a response: got %v, want another error than ErrNotSent", err)
+	}
+	peers[1].Off.Store(true)
+	if _, err := crewNodes.Ask(t.Context(), "crashing", crew.Ask{}); !errors.Is(err, scheduler.ErrNotSent) {
+		t.Errorf("a request to a node that is down: got %v, want ErrNotSent", err)
+	}
+}

@@ -194,8 +194,10 @@ func (l *Log) applyJobRunStates(ctx context.Context, rows []api.Message, coverag
 			l.cfg.Log.DebugContext(ctx, "cannot read job run of message", "run", id, "error", err)
 			AddMissing(coverage, ODBDisplayName)
 			return
-		case run.State.Open():
+		case run.State.Open(), run.Undecided(): // an operator retries the run, not its message
 			m.State = api.MessageRetrying
+		case run.State == odb.RunDismissed:
+			m.State, m.Resolved, m.Resolution = api.MessageResolved, true, &api.Resolution{How: api.ResolvedByDiscard}
 		case run.State == odb.RunDone:
 			m.State, m.Resolved, m.Resolution = api.MessageResolved, true, &api.Resolution{How: api.ResolvedByRetry, CID: run.CID}
 		}

@@ -6,6 +6,7 @@ spec:
   description: Records the number of orders every five minutes.
   service: orders.report
   cron: "*/5 * * * *"
+  lost: again # a unique column rejects a second row for the same run
 ---
 kind: job
 name: demo.rates.tidy
@@ -15,3 +16,4 @@ spec:
   payload: {days: 400}
   cron: "30 2 * * *"
   zone: Europe/Warsaw
+  lost: again # deleting twice does no harm

@@ -18,3 +18,4 @@ spec:
   interval: 1h
   enabled: false
   overlap: queue
+  lost: again

@@ -6,7 +6,9 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/wire/jobs"
+	"signalbox.internal/scheduler"
 )
 
 // Scheduler is the cluster's scheduler, as seen from any node.
@@ -24,6 +26,10 @@ type Handlers struct {
 	Env       *endpoint.Env
 	Scheduler Scheduler
 	Away      func() bool // reports whether the ODB is unavailable
+	Gate      func() feature.Gate
+
+	// Decide asks the leader to store a decision about a run, and reports whether it has.
+	Decide func(context.Context, scheduler.Decision) (bool, error)
 
 	outlooks outlooks
 }
@@ -48,5 +54,7 @@ func (h *Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(jobs.ListRuns, h.listRuns),
 		endpoint.Handle(jobs.ShowRun, h.showRun),
 		endpoint.Handle(jobs.CancelRun, h.cancelRun),
+		endpoint.Handle(jobs.RetryRun, h.retryRun),
+		endpoint.Handle(jobs.DismissRun, h.dismissRun),
 	}
 }

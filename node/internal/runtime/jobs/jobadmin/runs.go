@@ -93,7 +93,7 @@ func lastOf(r odb.Run) *api.Run {
 
 // begun are the states of runs that do not wait for their turn.
 func begun() []odb.RunState {
-	return []odb.RunState{odb.RunClaimed, odb.RunStarted, odb.RunDone, odb.RunFailed, odb.RunTimedOut, odb.RunUnknown, odb.RunSkipped}
+	return []odb.RunState{odb.RunClaimed, odb.RunStarted, odb.RunDone, odb.RunFailed, odb.RunTimedOut, odb.RunUnknown, odb.RunDismissed, odb.RunSkipped}
 }
 
 // listRuns answers one page, newest first.
@@ -165,7 +165,7 @@ func runQuery(in jobs.ListRunsInput) (odb.RunQuery, error) {
 	for _, text := range in.State {
 		state := odb.RunState(text)
 		if state != odb.RunPlanned && !slices.Contains(begun(), state) {
-			return q, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected planned, claimed, started, done, failed, timed_out, unknown or skipped", text)
+			return q, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected planned, claimed, started, done, failed, timed_out, unknown, dismissed or skipped", text)
 		}
 		if !slices.Contains(q.States, state) {
 			q.States = append(q.States, state)

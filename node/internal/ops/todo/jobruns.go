@@ -1,0 +1,44 @@
+package todo
+
+import (
+	"context"
+	"fmt"
+
+	"signalbox.internal/node/internal/platform/instant"
+	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/odb"
+	"signalbox.internal/scheduler/outlook"
+)
+
+// addJobRuns adds one item for each job that has runs with an unknown outcome.
+func (l *listing) addJobRuns(ctx context.Context) error {
+	byJob, more, err := outlook.UndecidedRuns(ctx, l.JobRuns)
+	if err != nil {
+		return err
+	}
+	for _, job := range odb.Each[*odb.JobSpec](l.Snapshot()) {
+		if runs := byJob[job.ID]; len(runs) > 0 {
+			l.add(itemOfJobRuns(job.Name, runs), "")
+		}
+	}
+	if more {
+		return fmt.Errorf("only the oldest %d job runs with an unknown outcome are counted", outlook.MaxUndecided)
+	}
+	return nil
+}
+
+func itemOfJobRuns(job string, runs []odb.Run) todowire.TodoItem {
+	item := todowire.TodoItem{
+		Kind:    todowire.KindJobRun,
+		Subject: job,
+		Count:   int64(len(runs)),
+		Action:  todowire.ActionSettle,
+		Role:    odb.Operator,
+		Service: runs[0].Service,
+	}
+	for _, run := range runs[:min(len(runs), todowire.MaxEntries)] {
+		item.Since = instant.Earliest(item.Since, run.Finished)
+		item.JobRuns = append(item.JobRuns, todowire.TodoJobRun{ID: run.ID, Attempt: run.Attempt, Planned: run.Planned, Reason: run.Reason})
+	}
+	return item
+}

@@ -1,0 +1,73 @@
+package scheduler
+
+import (
+	"context"
+	"time"
+
+	"signalbox.internal/odb"
+)
+
+// Decision is an operator's decision about a run whose outcome is unknown; see [odb.Run.Undecided].
+type Decision struct {
+	Run     string `json:"run"`
+	Attempt int    `json:"attempt"` // the one that the operator has examined
+	Retry   bool   `json:"retry"`   // false dismisses the run
+	By      string `json:"by"`
+}
+
+// pendingDecision is a decision with the channel for its result, which has room for it.
+type pendingDecision struct {
+	Decision
+	stored chan<- bool
+}
+
+// Decide queues another attempt of a run, or dismisses it, and waits until that is in the run table. It reports
+// false if this node is not the leader, the attempt is not undecided, or the write was not confirmed.
+func (s *Scheduler) Decide(ctx context.Context, d Decision) bool {
+	s.mu.Lock()
+	l := s.active
+	s.mu.Unlock()
+	if l == nil {
+		return false
+	}
+	stored := make(chan bool, 1)
+	l.post(func() { l.decisions = append(l.decisions, pendingDecision{d, stored}) })
+	select {
+	case ok := <-stored:
+		return ok
+	case <-l.ctx.Done():
+	case <-ctx.Done():
+	}
+	return false
+}
+
+// applyDecisions applies the pending decisions, unless a write is in flight: it may contain an earlier decision
+// about the same run, which the run table does not show yet.
+func (l *leader) applyDecisions() {
+	if l.writing {
+		return
+	}
+	for _, d := range l.decisions {
+		l.applyDecision(d)
+	}
+	l.decisions = nil
+}
+
+func (l *leader) applyDecision(d pendingDecision) {
+	row, err := l.cfg.Store.RunByID(l.ctx, d.Run)
+	if err != nil || l.buffer.byID[d.Run] != nil || !row.Undecided() || row.Attempt != d.Attempt {
+		d.stored <- false
+		return
+	}
+	r := &run{Run: row, stored: true, job: l.jobOf(row)}
+	if d.Retry {
+		r.Reason = d.By + " requested another attempt"
+		r.uncountedAttempts = r.Attempt
+		l.enqueue(r, time.Time{})
+		l.queueDirty = true
+	} else {
+		r.State = odb.RunDismissed
+		r.Reason = d.By + " dismissed it; " + row.Reason
+	}
+	l.save(r, func() { d.stored <- true })
+}
