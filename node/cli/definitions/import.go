@@ -151,7 +151,6 @@ func (im *zatoImport) run(ctx context.Context, files []string) error {
 			Current: current, Services: services, Placeholder: im.placeholder, Allow: im.allow, Disabled: im.disabled,
 			References: im.to != "", LookupEnv: im.a.Env.LookupEnv, Code: code, NoWaitThrottled: im.noWaitThrottled,
 			NoKeepSlashes: im.noKeepSlashes, ExtendTimeout: im.extendTimeout,
-			NoConfirmTimeout: im.noConfirmTimeout,
 		})
 	})
 }

@@ -26,8 +26,6 @@ type importRun struct {
 	dryRun bool
 	code   *project // deployed in the same revision; nil if there is none
 
-	noConfirmTimeout bool // see lacksConfirmTimeout
-
 	noWaitThrottled bool // see lacksWaitThrottled
 	noKeepSlashes   bool
 	extendTimeout   bool // every member supports that setting
@@ -79,7 +77,6 @@ func (im *importRun) run(ctx context.Context, convert func(current []odb.Definit
 	if err != nil {
 		return err
 	}
-	im.noConfirmTimeout = lacksConfirmTimeout(ctx, c)
 	im.noWaitThrottled = lacksWaitThrottled(ctx, c)
 	im.extendTimeout = !lacksHTTPSetting(ctx, c, "extend_timeout")
 	im.noKeepSlashes = lacksHTTPSetting(ctx, c, "keep_slashes")

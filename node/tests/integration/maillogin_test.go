@@ -32,7 +32,7 @@ import (
 const (
 	mailPerRow  = "{name: mail, connection: smtp, mail: {to: 'r{id}@example.com', subject: Order}}"
 	accessToken = "the-access-token"
-	mailAccount = "ping_every: 0s, smtp: {from: node@example.com, confirm_timeout: 10m}, username: ann, "
+	mailAccount = "ping_every: 0s, smtp: {from: node@example.com}, username: ann, "
 )
 
 // Each execution of this query gives every row another mail.

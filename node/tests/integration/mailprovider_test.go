@@ -51,7 +51,7 @@ func (s *site) useProvider(o mailtest.SMTPOptions, settings string) *provider {
 		o.Screen, o.Deliver = planned(p.before), planned(p.after)
 	}
 	p.SMTP = mailtest.NewSMTP(s.t, o)
-	s.connect("smtp", "type: smtp, host: 127.0.0.1, port: %d, tls: {mode: none}, %s", p.Port, cmp.Or(settings, "smtp: {from: node@example.com, confirm_timeout: 10m}"))
+	s.connect("smtp", "type: smtp, host: 127.0.0.1, port: %d, tls: {mode: none}, %s", p.Port, cmp.Or(settings, "smtp: {from: node@example.com}"))
 	return p
 }
 
@@ -149,13 +149,13 @@ func TestMailProvider(t *testing.T) {
 	s.sub("addressee of a run", rejectedReportAddressee)
 	s.sub("job", jobWaitsForQuota)
 	s.sub("service", unconfirmedServiceMail)
+	s.sub("kinds of work", unconfirmedMailOfEachKind)
 	s.sub("notifier", incompleteNotification)
 	s.sub("invoices", func(s *site) { slowInvoices(s, 8, 500_000) })
 }
 
-// The connection lacks smtp.confirm_timeout, like those of earlier releases.
 func unconfirmedRecords(s *site) {
-	p := s.useProvider(mailtest.SMTPOptions{}, "smtp: {from: node@example.com}")
+	p := s.useProvider(mailtest.SMTPOptions{}, "")
 	p.plan(p.after, "a", mailtest.ErrHangUp)
 	p.plan(p.before, "b", mailtest.ErrHangUp)
 	s.deployInvoices("records")
@@ -333,6 +333,35 @@ export const run = service({ name: "notice.run", timeout: "2s", handle: (ctx) =>
 	s.equal("unknown outcomes", len(left.Items), 0)
 }
 
+// The service hides the error, which invites a retry, and each attempt writes another text.
+func unconfirmedMailOfEachKind(s *site) {
+	p := s.useProvider(mailtest.SMTPOptions{}, "")
+	s.name = "kinds"
+	s.Deploy("kinds", `import { service } from "@signalbox/sdk";
+export const publish = service({ name: "kinds.publish", handle: (ctx) => { ctx.publish("kinds", { to: "a" }); } });
+export const run = service({ name: "kinds.run", handle: (ctx, { to }: any) => {
+  try {
+    ctx.conn.mail("smtp").send({ to: [to + "@example.org"], subject: "Notice", text: String(Math.random()) });
+  } catch {
+    throw new Error("no notice");
+  }
+} });`)
+	s.Apply(`{kind: channel, name: kinds, spec: {transport: topic, topic: {name: kinds}, service: kinds.run, backoff: 10ms}}`)
+	s.Apply(`{kind: job, name: kinds, spec: {service: kinds.run, cron: "0 0 1 1 *", retries: 2, backoff: 1s, payload: {to: b}}}`)
+	p.plan(p.after, "a", mailtest.ErrHangUp)
+	p.plan(p.after, "b", mailtest.ErrHangUp)
+	_, err := s.API.Invoke(s.t.Context(), "kinds.publish", []byte("{}"), "")
+	s.must(err)
+	s.deadLetter()
+	s.runJob()
+	s.becomes("the job's attempts", "true", func() (any, error) {
+		runs, err := s.API.Runs(s.t.Context(), client.RunQuery{Job: s.name})
+		return slices.ContainsFunc(runs.Items, func(r client.Run) bool { return r.State == "failed" }), err
+	})
+	s.unknownMails("[a: Notice b: Notice]")
+	s.equal("mails", p.mailed(), "[a b]")
+}
+
 func incompleteNotification(s *site) {
 	p := s.useProvider(mailtest.SMTPOptions{}, "")
 	s.Apply(`{kind: notifier, name: ops, spec: {type: mail, connection: smtp, to: [unknown@example.org, b@example.org], objects: [none]}}`)
@@ -370,7 +399,7 @@ func slowInvoices(s *site, count, rate int) {
 			}
 			return nil
 		},
-	}, "timeout: 1s, smtp: {from: node@example.com, confirm_timeout: 10m}")
+	}, "timeout: 1s, smtp: {from: node@example.com}")
 	names := strings.Fields(numbered(count, "c%03d", " "))
 	s.deployInvoices("slow", "text: '{text}'", "text: '"+strings.Repeat("{text}", 100)+"'")
 	s.drop("a.csv", invoices(strings.Repeat("x", 700), names...))

@@ -20,14 +20,11 @@ const (
 	sendBuffer = 128 << 10
 )
 
-// silenceLimits are the longest times without progress. They are 0 if timeout limits the whole session.
+// silenceLimits are the longest times without progress.
 type silenceLimits struct{ command, block, confirmation time.Duration }
 
 func silenceLimitsOf(spec *odb.OutgoingSpec) silenceLimits {
 	command, confirmation := spec.Timeout.Std(), spec.SMTP.ConfirmTimeout.Std()
-	if confirmation == 0 {
-		return silenceLimits{}
-	}
 	return silenceLimits{command: command, block: max(command, min(blockTimeout, confirmation)), confirmation: confirmation}
 }
 
@@ -36,7 +33,7 @@ func silenceLimitsOf(spec *odb.OutgoingSpec) silenceLimits {
 type watchedConn struct {
 	net.Conn
 	from  io.Reader
-	limit time.Duration // 0: none
+	limit time.Duration
 }
 
 func watch(conn net.Conn, limit time.Duration) *watchedConn {
@@ -44,16 +41,13 @@ func watch(conn net.Conn, limit time.Duration) *watchedConn {
 	if secured, ok := conn.(*tls.Conn); ok {
 		raw = secured.NetConn()
 	}
-	if tcp, ok := raw.(interface{ SetWriteBuffer(int) error }); ok && limit > 0 {
+	if tcp, ok := raw.(interface{ SetWriteBuffer(int) error }); ok {
 		_ = tcp.SetWriteBuffer(sendBuffer) // the limit of a block also suits the default on most links
 	}
 	return &watchedConn{Conn: conn, from: io.LimitReader(conn, maxResponses), limit: limit}
 }
 
 func (c *watchedConn) extend() error {
-	if c.limit == 0 {
-		return nil
-	}
 	return c.SetDeadline(time.Now().Add(c.limit))
 }
 

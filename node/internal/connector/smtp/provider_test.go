@@ -33,11 +33,11 @@ func TestOnlySilenceTimesOut(t *testing.T) {
 		server        mailtest.SMTPOptions
 		confirm, want string
 	}{
-		"late confirmation":  {mailtest.SMTPOptions{Deliver: late}, "10m", ""},
-		"slow upload":        {mailtest.SMTPOptions{Rate: 500_000}, "10m", ""},
-		"no confirmation":    {mailtest.SMTPOptions{Deliver: silent}, "1s", "may have been sent"},
-		"stalled upload":     {mailtest.SMTPOptions{Rate: 1000}, "1s", "was not sent: the server did not respond in time"},
-		"without the option": {mailtest.SMTPOptions{Rate: 500_000}, "0s", "did not respond in time"},
+		"late confirmation": {mailtest.SMTPOptions{Deliver: late}, "10m", ""},
+		"0s is the default": {mailtest.SMTPOptions{Deliver: late}, "0s", ""},
+		"slow upload":       {mailtest.SMTPOptions{Rate: 500_000}, "10m", ""},
+		"no confirmation":   {mailtest.SMTPOptions{Deliver: silent}, "1s", "may have been sent"},
+		"stalled upload":    {mailtest.SMTPOptions{Rate: 1000}, "1s", "was not sent: the server did not respond in time"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

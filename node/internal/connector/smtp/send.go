@@ -56,7 +56,7 @@ func send(ctx context.Context, l *link, c *service.Call, a *sendArgs) (sent, err
 func (l *link) describe(a *sendArgs, m *submission) mailoutcome.Mail {
 	return mailoutcome.Mail{
 		Connection: l.host.Name(), MessageID: m.MessageID, Subject: a.Subject, Recipients: slices.Clone(m.pending),
-		Digest: m.digest, Protected: l.spec.SMTP.ConfirmTimeout > 0,
+		Digest: m.digest,
 	}
 }
 
@@ -126,11 +126,6 @@ func (l *link) submit(ctx context.Context, m *submission) error {
 		defer func() { <-l.sessions }()
 	case <-ctx.Done():
 		return ctx.Err()
-	}
-	if l.spec.SMTP.ConfirmTimeout == 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, l.spec.Timeout.Std())
-		defer cancel()
 	}
 	s, err := l.connect(ctx)
 	if err != nil {

@@ -304,7 +304,9 @@ func TestUnreadableAttachmentSendsNothing(t *testing.T) {
 
 func TestSilenceAfterTheFinalDot(t *testing.T) {
 	t.Parallel()
-	f := newFixture(t, mailtest.SMTPOptions{Deliver: func(mailtest.Received) error { <-t.Context().Done(); return nil }}, object{"timeout": "2s"})
+	f := newFixture(t, mailtest.SMTPOptions{Deliver: func(mailtest.Received) error { <-t.Context().Done(); return nil }}, object{
+		"smtp": object{"from": "a@example.com", "confirm_timeout": "2s"},
+	})
 	err := f.fails(nil, service.CodeOutgoing, "may have been sent", "true")
 	if id := connectortest.Detail(err, "message_id"); len(f.Received()) != 1 || !bytes.Contains(f.Received()[0].Raw, []byte("<"+id+">")) {
 		t.Errorf("the server did not receive %q exactly once", id)

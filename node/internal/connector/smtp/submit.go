@@ -1,7 +1,6 @@
 package smtp
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,8 +50,8 @@ func (m *submission) submit(ctx context.Context, s *session, spec *odb.OutgoingS
 	for len(m.pending) > 0 {
 		e, err := m.address(s)
 		if err == nil && len(e.accepted) > 0 {
-			wait := cmp.Or(spec.SMTP.ConfirmTimeout, spec.Timeout).Std()
-			err = m.transfer(ctx, s, mailoutcome.Transaction{Recipients: e.accepted, More: len(e.postponed) > 0, Wait: wait})
+			wait := spec.SMTP.ConfirmTimeout.Std()
+			err = m.transfer(ctx, s, mailoutcome.Transaction{Recipients: e.accepted, Wait: wait})
 		}
 		if err != nil {
 			m.failedWith = e.rejected

@@ -32,8 +32,6 @@ type Config struct {
 	Disabled  bool
 	LookupEnv func(string) (string, bool) // nil finds no variable
 	Code      *Code                       // nil if only configuration is imported
-	// NoConfirmTimeout omits smtp.confirm_timeout, because a member of the cluster does not support it.
-	NoConfirmTimeout bool
 	// NoWaitThrottled omits wait_throttled, because a member of the cluster does not support it.
 	NoWaitThrottled bool
 	// NoKeepSlashes omits keep_slashes for the same reason.

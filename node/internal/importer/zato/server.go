@@ -99,8 +99,6 @@ func (c *converter) smtp(j *job) {
 	stored := c.current[j.o.typ.kind+"/"+j.as]
 	if earlier := gjson.GetBytes(stored, "smtp.confirm_timeout"); earlier.Exists() {
 		j.set("smtp.confirm_timeout", earlier.Value())
-	} else if stored == nil && !c.cfg.NoConfirmTimeout {
-		j.set("smtp.confirm_timeout", "10m")
 	}
 	c.mailServer(j, "smtp")
 }
@@ -137,6 +135,7 @@ func (c *converter) imapChannel(j *job) {
 	j.o.attrs["service"] = j.text("scheduler_service")
 	c.source(j, "imap")
 	j.set("imap.after", "flag")
+	j.set("imap.flag", `\Seen`) // Zato marks processed mail as read, and another flag would process it again
 	j.pollInterval("imap.every", "scheduler_run_every", "scheduler_run_unit")
 	input := map[string]string{"": "message", "message": "message", "each_attachment": "attachments"}[j.text("scheduler_invoke_with")]
 	switch {

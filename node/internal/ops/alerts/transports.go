@@ -101,8 +101,7 @@ func mailError(connection string, err error) error {
 	case details["accepted"] != nil:
 		return incompleteError{failure.New("send mail: "+e.Message+", so it is not sent again", causeOfConnection(connection, err))}
 	}
-	const text = "send mail: the server did not confirm the mail, so it may have been sent, and is not sent again; " +
-		"raise the notifier's timeout and the connection's smtp.confirm_timeout"
+	const text = "send mail: the server did not confirm the mail, so it may have been sent, and is not sent again; raise the notifier's timeout"
 	return incompleteError{failure.New(text, base.NewCause(base.CauseMailUnconfirmed, "connection", connection))}
 }
 

@@ -16,12 +16,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-const (
-	// pingEvery limits the logins of health checks, because providers block frequent ones.
-	pingEvery = "5m"
-	// confirmTimeout is the time that RFC 5321 gives a server to confirm a mail.
-	confirmTimeout = "10m"
-)
+// smtpPingEvery limits the logins of health checks as the default of IMAP does, because the provider counts both.
+const smtpPingEvery = "5m"
 
 // provider has the documented settings of a mail service. TENANT in a URL stands for the tenant.
 type provider struct {
@@ -83,7 +79,8 @@ func Definitions(in mailboxes.Mailbox) (security Definition, connections []Defin
 	if in.Send {
 		p.scopes = append(p.scopes, p.smtp.scopes...)
 		spec := connectionSpec(in, p.smtp.replaced(in.SMTPServer, "/smtp_server", &faults))
-		spec["smtp"] = object{"from": in.Address, "confirm_timeout": confirmTimeout}
+		spec["smtp"] = object{"from": in.Address}
+		spec["ping_every"] = smtpPingEvery
 		connections = append(connections, definition("outgoing", in.Name+"-smtp", "smtp", spec))
 	}
 	if in.Receive {
@@ -179,13 +176,12 @@ func connectionSpec(in mailboxes.Mailbox, s server) object {
 		tls["ca"] = in.CA
 	}
 	return object{
-		"host":       s.host,
-		"port":       s.port,
-		"username":   in.Address,
-		"security":   in.Name,
-		"tls":        tls,
-		"allow":      append([]string{}, in.Allow...),
-		"ping_every": pingEvery,
+		"host":     s.host,
+		"port":     s.port,
+		"username": in.Address,
+		"security": in.Name,
+		"tls":      tls,
+		"allow":    append([]string{}, in.Allow...),
 	}
 }
 

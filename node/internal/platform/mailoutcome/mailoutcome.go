@@ -17,7 +17,6 @@ type Mail struct {
 	Subject    string
 	Recipients []string
 	Digest     func() string // of its content; it reads the attachments
-	Protected  bool          // its connection has smtp.confirm_timeout
 	HL7        bool          // it is an HL7 message; see [HL7Tracker]
 }
 
@@ -32,15 +31,13 @@ type Tracker interface {
 type Record interface {
 	// Has reports whether the server has accepted the mail for a recipient, in any attempt.
 	Has(recipient string) bool
-	// Begin must precede the final dot, which must not be sent after an error. It returns nil if the
-	// transaction needs no record.
+	// Begin must precede the final dot, which must not be sent after an error.
 	Begin(ctx context.Context, t Transaction) (end func(service.WriteOutcome), err error)
 }
 
 // Transaction is the submission of a mail to some of its recipients.
 type Transaction struct {
 	Recipients []string
-	More       bool          // another transaction follows
 	Wait       time.Duration // the longest time until its outcome is reported
 }
 

@@ -64,7 +64,7 @@ type mailRecord struct {
 func (t *Tracker) RecordMail(ctx context.Context, c *service.Call, m mailoutcome.Mail) (mailoutcome.Record, error) {
 	r := &mailRecord{tracker: t, service: c.Service, mail: m, run: t.runOfMail(m.MessageID)}
 	hasOwnRecord := t.message.Run != "" || t.InOnce()
-	if r.run == nil && (hasOwnRecord || !m.Protected && len(m.Recipients) == 1) {
+	if r.run == nil && hasOwnRecord {
 		return nil, nil
 	}
 	r.Key = t.mailKey(r)
@@ -81,6 +81,10 @@ func (t *Tracker) RecordMail(ctx context.Context, c *service.Call, m mailoutcome
 		earlier = odb.Once{}
 	case earlier.State == odb.OnceBegun, earlier.State == odb.OnceLost:
 		return nil, t.awaitMail(ctx, earlier)
+	case r.run == nil && earlier.State == "":
+		if err := t.requireNoChangedMail(ctx, r); err != nil {
+			return nil, err
+		}
 	}
 	r.Holder, r.State, r.details = earlier.Holder, earlier.State, mailDetailsOf(earlier)
 	if r.run.hasForgotten(r.details.Mail) {
@@ -109,8 +113,8 @@ func (t *Tracker) mailKey(r *mailRecord) string {
 // readMail returns the record of a mail. Without the ODB, only a first attempt continues. admitted is false
 // while a member cannot read such records.
 func (t *Tracker) readMail(ctx context.Context, key string, run *MailRun) (o odb.Once, admitted bool, err error) {
-	l, m := t.ledger, t.root.Message
-	repeats := t.resent || m != nil && m.Attempt > 1 || run != nil && run.Resumed
+	l := t.ledger
+	repeats := t.isRetry() || run != nil && run.Resumed
 	if l.bypassODB.Load() && !repeats {
 		return l.lookUp(ctx, key), l.recordsMails.Load(), nil
 	}
@@ -163,21 +167,18 @@ func errMailChanged() error {
 	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "an operator or another attempt has just changed the outcome of a mail")
 }
 
-func (r *mailRecord) digestOf(recipient string) string {
-	return digest(r.Key, strings.ToLower(recipient))[:16]
+func recipientDigest(key, recipient string) string {
+	return digest(key, strings.ToLower(recipient))[:16]
 }
 
 // Has implements [mailoutcome.Record].
 func (r *mailRecord) Has(recipient string) bool {
 	accepted := r.details.Mail.Accepted
-	return len(accepted) > 0 && slices.Contains(accepted, r.digestOf(recipient))
+	return len(accepted) > 0 && slices.Contains(accepted, recipientDigest(r.Key, recipient))
 }
 
 // Begin implements [mailoutcome.Record].
 func (r *mailRecord) Begin(ctx context.Context, to mailoutcome.Transaction) (func(service.WriteOutcome), error) {
-	if r.run == nil && !r.mail.Protected && r.State == "" && !to.More {
-		return nil, nil
-	}
 	t, previous := r.tracker, r.Holder
 	if err := t.announceMail(ctx); err != nil {
 		return nil, err
@@ -201,7 +202,7 @@ func (r *mailRecord) describe(to mailoutcome.Transaction) {
 	d.Mail.HL7 = r.mail.HL7
 	d.addMessage(t.mailMessage())
 	for _, recipient := range to.Recipients {
-		d.Mail.Sending = append(d.Mail.Sending, r.digestOf(recipient))
+		d.Mail.Sending = append(d.Mail.Sending, recipientDigest(r.Key, recipient))
 	}
 	d.Mail.Complete = !slices.ContainsFunc(r.mail.Recipients, func(one string) bool { return !r.Has(one) && !slices.Contains(to.Recipients, one) })
 	if r.run != nil {
