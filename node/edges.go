@@ -130,6 +130,7 @@ func (n *Node) newIntake() (*consumer.Manager, error) {
 		NodeRemoved:       func(name string) bool { return n.roster.Left(name) },
 		AdoptFailures:     n.messages.Adopt,
 		PredatesPositions: feature.Predates(n.store, feature.StoredPositions),
+		SpecBeforeUpgrade: feature.SpecBefore(n.store, feature.SafeDefaults),
 		AcceptsWork:       n.startsWork,
 		AcceptsLiveWork:   n.takesWork,
 		Work:              &n.work.Work,

@@ -2,6 +2,7 @@ package connector
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"signalbox.internal/odb"
@@ -20,6 +21,9 @@ type Subscription struct {
 	Shared SharedCursor
 	// OnGap receives the reports of [Subscription.ReportGap]. It can be nil.
 	OnGap func(reason string)
+	// BeforeUpgrade returns the stored spec that the channel had when this release first ran in the cluster, or nil
+	// if it is newer or unchanged. It can be nil.
+	BeforeUpgrade func(ctx context.Context) (json.RawMessage, error)
 	// Left reports whether a node was removed from this cluster. It can be nil.
 	Left func(node string) bool
 	// Now is the cluster's clock. It can be nil; see [Subscription.ClusterTime].

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/sourcetest"
+	"signalbox.internal/odb"
 )
 
 func TestBatches(t *testing.T) {
@@ -81,7 +82,7 @@ func takeover(t *testing.T, server *testservers.IMAPServer) {
 		s.close() // disposes of the batch
 		switch after {
 		case "flag":
-			f.holds(6, "INBOX", goimap.FlagSeen)
+			f.holds(6, "INBOX", odb.DefaultIMAPFlag)
 		case "move":
 			f.holds(6, "Done")
 			fallthrough

@@ -56,6 +56,8 @@ type link struct {
 	unsettled sync.Map
 	// unreadable holds the [fetchFailures] of the mail that last failed, by channel ID.
 	unreadable sync.Map
+	// denials holds the last [denial], and flags the last stored [flagRecord], by channel ID.
+	denials, flags sync.Map
 }
 
 // Close implements [connector.Link].

@@ -42,6 +42,9 @@ func (s *session) open(rules *odb.IMAPSource) (*imap.SelectData, error) {
 		return nil, err
 	case rules.After != "keep" && folder.ReadOnly:
 		return nil, denied(fmt.Errorf("the folder %q is read-only; set imap.after to keep", rules.Folder))
+	case rules.After == "flag" && !permanent(folder, rules.Flag) && rules.Flag[0] != '\\':
+		return nil, denied(fmt.Errorf("the server stores no keywords such as %s, so processed mail cannot be marked; "+
+			`set imap.after to move or keep, or imap.flag to \Flagged, \Answered or \Seen if no person sets that flag`, rules.Flag))
 	case rules.After == "flag" && !permanent(folder, rules.Flag):
 		return nil, denied(fmt.Errorf("the server does not store the flag %s; change imap.flag or imap.after", rules.Flag))
 	}

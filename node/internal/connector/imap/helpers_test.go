@@ -35,7 +35,8 @@ func connection(box mailtest.Mailbox, extra spec) spec {
 
 // fixture is a new mailbox, its connection, and the cursor of one channel.
 type fixture struct {
-	now func() time.Time // the cluster's clock; can be nil
+	now    func() time.Time // the cluster's clock; can be nil
+	before json.RawMessage  // the channel's spec before the upgrade
 	*connectortest.Box
 	t       *testing.T
 	mailbox mailtest.Mailbox
@@ -65,10 +66,14 @@ func (f *fixture) Load(context.Context) (map[string][]byte, error) {
 func (f *fixture) Save(_ context.Context, entries map[string][]byte) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.outage == nil {
-		f.cursor = entries
+	if f.outage != nil {
+		return f.outage
 	}
-	return f.outage
+	merged := map[string][]byte{}
+	maps.Copy(merged, f.cursor)
+	maps.Copy(merged, entries)
+	f.cursor = merged
+	return nil
 }
 
 func (f *fixture) must(err error) {
@@ -128,7 +133,10 @@ func (f *fixture) tryOpen(settings spec) (*source, error) {
 	decoded, err := odb.Decode("channel", f.encode(spec{"transport": "imap", "connection": "mailbox", "service": "s", "imap": all}))
 	f.must(err)
 	channel := odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{ID: "id1", Name: "orders"}, S: decoded.(*odb.ChannelSpec)}
-	s, release, err := f.Receive(f.t.Context(), connector.Subscription{Named: channel, Exclusive: true, Cursor: f, Now: f.now, OnGap: f.state.AddGap})
+	s, release, err := f.Receive(f.t.Context(), connector.Subscription{
+		Named: channel, Exclusive: true, Cursor: f, Now: f.now, OnGap: f.state.AddGap,
+		BeforeUpgrade: func(context.Context) (json.RawMessage, error) { return f.before, nil },
+	})
 	if err != nil {
 		return nil, err
 	}

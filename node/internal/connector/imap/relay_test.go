@@ -19,6 +19,9 @@ type relay struct {
 	size    atomic.Pointer[string]    // replaces RFC822.SIZE
 	rule    atomic.Pointer[relayRule] // which commands the server never sees
 	moves   atomic.Int64
+	logins  atomic.Int64
+
+	noKeywords atomic.Bool
 }
 
 type relayRule struct {
@@ -42,6 +45,9 @@ func newRelay(t *testing.T, target string) *relay {
 		go func() {
 			defer close(done)
 			copyLines(client, server, func(line string) string {
+				if r.noKeywords.Load() && strings.Contains(line, "PERMANENTFLAGS") {
+					return "* OK [PERMANENTFLAGS (\\Seen \\Answered \\Flagged \\Deleted \\Draft $MDNSent)] Permanent flags\r\n"
+				}
 				if size := r.size.Load(); size != nil {
 					return statedSize.ReplaceAllString(line, *size)
 				}
@@ -51,6 +57,9 @@ func newRelay(t *testing.T, target string) *relay {
 		copyLines(server, client, func(line string) string {
 			if strings.Contains(line, " UID MOVE ") {
 				r.moves.Add(1)
+			}
+			if strings.Contains(line, " AUTHENTICATE ") || strings.Contains(line, " LOGIN ") {
+				r.logins.Add(1)
 			}
 			rule := r.rule.Load()
 			if rule == nil || !rule.command.MatchString(line) {

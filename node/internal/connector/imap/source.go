@@ -58,7 +58,16 @@ type result struct {
 }
 
 // Receive implements [connector.Receiver].
-func (l *link) Receive(ctx context.Context, channel connector.Subscription) (_ connector.Source, err error) {
+func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
+	if last := l.lastDenial(channel); time.Now().Before(last.until) {
+		return nil, last.err
+	}
+	s, err := l.start(ctx, channel)
+	l.noteStart(channel, err)
+	return s, err
+}
+
+func (l *link) start(ctx context.Context, channel connector.Subscription) (_ connector.Source, err error) {
 	rules := &channel.S.IMAP
 	place := sha256.Sum256(fmt.Appendf(nil, "%q%q%q", strings.ToLower(l.spec.Host), l.spec.Username, rules.Folder))
 	s := &source{link: l, channel: channel, rules: rules, folderID: fmt.Sprintf("%x", place[:4]), wake: make(chan struct{}, 1), open: map[imap.UID]bool{}}
@@ -71,8 +80,9 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (_ c
 		folder, err = s.session.open(rules)
 		return err
 	})
-	if rules.After == "flag" {
+	if err == nil && rules.After == "flag" {
 		s.criteria.NotFlag = []imap.Flag{imap.Flag(rules.Flag)}
+		err = s.adoptFlag(ctx)
 	}
 	if err == nil {
 		s.validity = folder.UIDValidity

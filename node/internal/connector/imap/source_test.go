@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/odb"
 )
 
 func TestSource(t *testing.T) {
@@ -71,16 +72,12 @@ func flag(t *testing.T, server *testservers.IMAPServer) {
 	f.add("INBOX", "read by a person", "a")
 	f.change(1, goimap.FlagSeen, false)
 	s := f.open(spec{"after": "flag"})
-	s.consume("a")
-	s.close()
-	f.holds(2, "INBOX", goimap.FlagSeen)
-
-	s = f.open(spec{"after": "flag", "flag": "Processed"})
 	s.consume("read by a person")
 	s.settle(s.next("a"), connector.Dead)
 	f.add("INBOX", "b")
 	s.consume("b")
-	f.holds(3, "INBOX", "Processed")
+	f.holds(3, "INBOX", odb.DefaultIMAPFlag)
+	f.holds(1, "INBOX", goimap.FlagSeen)
 }
 
 func keep(t *testing.T, server *testservers.IMAPServer) {
@@ -232,8 +229,9 @@ func TestReadOnlyFolder(t *testing.T) {
 	f := newFixture(t, server, nil)
 	f.add("INBOX", "a")
 	f.open(spec{"after": "keep"}).consume("a")
-	wantError(t, f.open(spec{"after": "flag"}).next("a").Settle(t.Context(), connector.Done, nil), `did not set the flag \Seen`)
-	_, err := f.open(spec{"after": "flag"}).tryNext()
+	seen := spec{"after": "flag", "flag": `\Seen`}
+	wantError(t, f.open(seen).next("a").Settle(t.Context(), connector.Done, nil), `did not set the flag \Seen`)
+	_, err := f.open(seen).tryNext()
 	wantError(t, err, `did not set the flag \Seen`)
 	_, err = newFixture(t, server, spec{"username": "locked"}).tryOpen(spec{"after": "flag"})
 	wantError(t, err, "is read-only")

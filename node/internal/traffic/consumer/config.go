@@ -2,6 +2,7 @@ package consumer
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
 	"time"
 
@@ -98,6 +99,8 @@ type Config struct {
 	Cursors odb.Cursors
 	// PredatesPositions implements [connector.SharedCursor.Upgraded]; nil means that no channel does.
 	PredatesPositions func(ctx context.Context, channel odb.Definition) (bool, error)
+	// SpecBeforeUpgrade implements [connector.Subscription.BeforeUpgrade]. It can be nil.
+	SpecBeforeUpgrade func(ctx context.Context, channel odb.Definition) (json.RawMessage, error)
 	// Members returns the names of all nodes; ok is false while they are unknown. It can be nil.
 	Members func() (names []string, ok bool)
 	// NodeRemoved reports whether a node was removed from the cluster. It can be nil.
