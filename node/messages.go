@@ -43,12 +43,13 @@ func (n *Node) openMessages(context.Context) error {
 		CheckOriginal: n.outcomes.CheckOriginal,
 		LastWrite:     n.ledger.LastWrite,
 		Sender: &failures.Sender{
-			Tracer:    n.tracer,
-			Invoker:   mcp.Resender(n.toolCalls(n.invoker)),
-			Services:  n.registry,
-			InvokerAt: n.callThen,
-			Snapshot:  func() *odb.Snapshot { return n.rec.Snapshot() },
-			Sources:   func() failures.Sources { return n.intake },
+			Tracer:      n.tracer,
+			Invoker:     mcp.Resender(n.toolCalls(n.invoker)),
+			Services:    n.registry,
+			InvokerAt:   n.callThen,
+			InvokerWith: n.invoker.With,
+			Snapshot:    func() *odb.Snapshot { return n.rec.Snapshot() },
+			Sources:     func() failures.Sources { return n.intake },
 		},
 	})
 	return nil

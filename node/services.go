@@ -86,6 +86,7 @@ func (n *Node) newOutgoing() (*outgoing.Manager, error) {
 			Node:       n.cfg.Name,
 			Registerer: n.metrics,
 			Spool:      n.spool,
+			Tracer:     n.tracer,
 			Listen:     n.opts.Upgrade.ListenChannel,
 			TLS:        n.certificates.Secure,
 			Log:        n.log,

@@ -15,10 +15,9 @@ const buffered = { readings: { buffer: 'disk' } }
 const extended = { extend_timeout: true }
 /** The settings that the app adds to new definitions. */
 const proposed = {
-  'outgoing.http': { wait_throttled: true, ...extended }, 'outgoing.tcp': { ...extended, tcp: { connection_per_message: true, final_ae: true } },
+  'outgoing.http': { wait_throttled: true, ...extended }, 'outgoing.tcp': extended,
   'outgoing.amqp': extended, 'outgoing.mqtt': extended, 'outgoing.kafka': extended, 'outgoing.websocket': extended,
-  'outgoing.smtp': { smtp: { confirm_timeout: '10m' } },
-  'outgoing.modbus': { modbus: { response_timeout: '1s' } }, 'channel.modbus': buffered, 'channel.mqtt': buffered, 'channel.opcua': buffered, 'channel.tcp': { hl7_exact: true },
+  'outgoing.modbus': { modbus: { response_timeout: '1s' } }, 'channel.modbus': buffered, 'channel.mqtt': buffered, 'channel.opcua': buffered,
 }
 
 export default async function forms(kit) {

@@ -21,7 +21,6 @@ func TestPlanHasTheWarningsOfTheSave(t *testing.T) {
 		"prefix":         {"variable", `{"value":"secret:abc"}`, "/value"},
 		"no-sender":      {"notifier", `{"type":"mail","connection":"mail","to":[{"var":"recipient"}]}`, "/from"},
 		"bound-time":     {"job", `{"service":"demo.echo","at":{"var":"past"}}`, "/at"},
-		"whole-mail":     {"outgoing", `{"type":"smtp","host":"127.0.0.1"}`, "/smtp/confirm_timeout"},
 		"whole-transfer": {"outgoing", `{"url":"https://erp.example"}`, "/extend_timeout"},
 		"no-certificate": {"balancer", `{"https_only":true}`, "/https_only"},
 	} {

@@ -14,13 +14,14 @@ type nodeMessage struct {
 }
 
 // nodeMessages lists the messages that have gained fields. A field is not listed if omitting it would
-// hide a loss or alter data, as with a mail's defects and an HL7 message's layout. Such a field may
-// occur only with a new setting, or in a message that was rejected before.
+// hide a loss or alter data, as with a mail's defects. Such a field may occur only with a new setting,
+// or in a message that was rejected before.
 var nodeMessages = []nodeMessage{
 	{isOPCUAChange, []string{"received", "unit", "id", "channel"}},
 	{isModbusReading, []string{"units", "id", "channel"}},
 	{isReadingBatch, []string{"channel"}},
 	{isAlert, []string{"affected", "url"}},
+	{isHL7Message, []string{"layout"}}, // see [Call.OmittedLayout]
 }
 
 // nodeChannels are the values of [Call.Channel] whose input comes from the node or from a service.
@@ -80,7 +81,7 @@ func containsAddedField(value any) bool {
 // checkInput is [schema.check] for the input of c, without the added fields that s does not declare.
 func (c *Call) checkInput(s *schema) ([]byte, violations) {
 	input, faults := s.check(c.Input)
-	if len(faults) == 0 || c.addedByCaller() {
+	if len(faults) == 0 || !mayHaveLayout(c.Input) && c.addedByCaller() { // any channel can parse HL7
 		return input, faults
 	}
 	if reduced := s.omitAddedFields(c.Input); reduced != nil {

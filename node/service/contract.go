@@ -156,6 +156,8 @@ type Call struct {
 
 	inherited []trace.Key // business keys of the call that detached this one
 
+	withLayout []byte // the input as it was sent, if its type lacks the layout of HL7 messages
+
 	bodyMissing bool // the service named a body for its reply, but the value was undefined
 
 	effects atomic.Pointer[effects] // nil unless this call or a calling one watches them

@@ -181,6 +181,9 @@ func (i *Invoker) admitted(ctx context.Context, c *Call, e *entry, inFlight int6
 	if len(c.Input) == 0 {
 		c.Input = []byte("null")
 	}
+	if e.lacksLayout {
+		c.withLayout = c.Input
+	}
 	input, faults := c.checkInput(e.in)
 	if len(faults) > 0 {
 		return nil, invalid(http.StatusBadRequest, CodeInvalid, "the input of "+c.Service, faults)

@@ -71,6 +71,8 @@ type entry struct {
 	signals  *Signals
 	settings Settings
 	inFlight *atomic.Int64 // shared by all versions of the service
+
+	lacksLayout bool // its input type has HL7 messages without that member
 }
 
 func newEntry(m Module, s Service) (*entry, error) {
@@ -90,7 +92,7 @@ func newEntry(m Module, s Service) (*entry, error) {
 	if spec.Unparsed {
 		in, out = nil, nil
 	}
-	return &entry{module: m, service: s, spec: spec, in: in, out: out, signals: signals}, nil
+	return &entry{module: m, service: s, spec: spec, in: in, out: out, signals: signals, lacksLayout: lacksLayout(spec.Input)}, nil
 }
 
 // Settings are the administrator's part of a service.

@@ -106,6 +106,11 @@ func (v *Validator) Validate(text []byte, report func(Violation)) {
 	if _, ok := s.quick.check(text); ok {
 		return
 	}
+	if mayHaveLayout(text) {
+		if reduced := s.omitAddedFields(text); reduced != nil {
+			text = reduced
+		}
+	}
 	if s.element == nil || !s.parts.countsOnly {
 		s.validate(text, nil, report)
 		return

@@ -7334,7 +7334,6 @@ export const CauseCode = {
   RecipientRejected: "recipient_rejected",
   MailUnconfirmed: "mail_unconfirmed",
   MailNotAwaited: "mail_not_awaited",
-  NoConfirmTimeout: "no_confirm_timeout",
   ConsentMissing: "consent_missing",
   ConsentRevoked: "consent_revoked",
   ConsentOutdated: "consent_outdated",

@@ -13,5 +13,4 @@ const (
 	CauseRecipientRejected = "recipient_rejected" // the others have received it; recipients
 	CauseMailUnconfirmed   = "mail_unconfirmed"   // the server may have accepted it
 	CauseMailNotAwaited    = "mail_not_awaited"   // after a decision: no failed message or rejected record has the mail
-	CauseNoConfirmTimeout  = "no_confirm_timeout" // of a connection whose timeout limits a whole mail; timeout
 )

@@ -137,9 +137,6 @@ func ignoreEOF(err error) error {
 // Next returns the next batch, converted and validated for a service. It returns io.EOF after
 // the last one. The records of a batch that an error cuts short are not returned.
 func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Batch, error) {
-	if err := b.rules.checkLayoutDeclared(schema); err != nil {
-		return Batch{}, err
-	}
 	list := b.list[:0]
 	var document records.Document // b.document loses its reader after the last record
 	size := 0

@@ -50,7 +50,7 @@ func (r *Rules) formatOfBody(body []byte, m Media) *Format {
 // inputTyped converts a body whose format has no types of its own.
 func (r *Rules) inputTyped(f *Format, body []byte, m Media, schema json.RawMessage, merge func(*library.Object)) ([]byte, error) {
 	value, err := r.decode(f, body, m)
-	if err = cmp.Or(err, r.checkLayoutDeclared(schema)); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	value = hl7Input(value)

@@ -61,7 +61,7 @@ func RulesOf(s *odb.ChannelSpec) (*Rules, error) {
 		return nil, fmt.Errorf("invalid file.columns: %w", err)
 	}
 	r.records = records.Options{
-		ExactHL7: s.Body == "hl7", Formats: RecordFormats(), Charset: s.File.Charset, Path: s.File.Record, Sheet: s.File.Sheet, Columns: columns,
+		ExactHL7: true, Formats: RecordFormats(), Charset: s.File.Charset, Path: s.File.Record, Sheet: s.File.Sheet, Columns: columns,
 		MaxRecord: int(min(s.MaxBody, records.MaxRecord)), MaxSheet: int64(s.File.MaxSize), DecimalComma: r.notation.Decimal == ',',
 		RecordLength: s.File.RecordLength, BytePositions: s.File.BytePositions, RejectErrors: s.CSV.RejectErrorCells,
 	}

@@ -21,7 +21,7 @@ func TestBatchFiles(t *testing.T) {
 	dir := testkit.DataDir(t)
 	n, l := startRelay(t, nodetest.Options{Dir: dir})
 	n.Apply("kind: outgoing\nname: inbox\nspec: {type: folder, folder: {root: inbox}}")
-	const channel = "kind: channel\nname: files\nspec: {transport: file, connection: inbox, body: hl7, hl7_exact: true, service: ts.relay, file: {batch: 1, settle: 0s, every: 20ms"
+	const channel = "kind: channel\nname: files\nspec: {transport: file, connection: inbox, body: hl7, service: ts.relay, file: {batch: 1, settle: 0s, every: 20ms"
 	n.Apply(channel + "}}")
 	drop := func(name, content string) {
 		t.Helper()
@@ -144,25 +144,30 @@ func TestBatchFiles(t *testing.T) {
 	}
 }
 
-func TestUndeclaredLayout(t *testing.T) {
+func TestTypesWithoutLayout(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	n, _ := startRelay(t, nodetest.Options{})
-	address := testkit.Address(t)
-	channel := client.Document{Name: "in.yaml", Text: channelYAML("in", address, "", "body: hl7, hl7_exact: true, service: ts.strict")}
-	if out, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{channel}}); err != nil || !strings.Contains(strings.Join(out.Warnings, ""), "hl7_exact") {
-		t.Errorf("the warnings are %q, %v", out.Warnings, err)
-	}
-	p := dial(t, address)
-	p.send(admit("1", "Doe||"))
-	p.expect("MSA|AR|1|")
+	n, l := startRelay(t, nodetest.Options{})
+	checkRelay(t, n, l, 30, "ts.narrow", "changed")
+	checkRelay(t, n, l, 30, "go.narrow", "4711")
 
-	n.Apply("kind: channel\nname: results\nspec: {transport: topic, topic: {name: results}, service: ts.strict}")
-	p = dial(t, listen(t, n, "publish", "", "body: hl7, hl7_exact: true, service: ts.publish"))
-	p.send(admit("2", "Doe||"))
-	p.expect("MSA|AA|2")
-	if got := unresolvedMessages(t, n, 2)["invalid_input"][0].Error; !strings.Contains(got, "hl7_exact") {
-		t.Errorf("the subscriber reports %s", got)
+	n.Apply("kind: channel\nname: results\nspec: {transport: topic, topic: {name: results}, service: ts.narrow}")
+	checkRelay(t, n, l, 5, "ts.publish", "changed")
+
+	const message = "MSH|^~\\&|||||||ADT^A01|1|P|2.5\rPID|1||4711||a\\X0D0A\\b||\r"
+	n.Apply("kind: channel\nname: web\nspec: {method: POST, path: /hl7, body: hl7, service: ts.narrow}")
+	n.Do("POST", "/hl7", message)
+	l.expect(t, strings.Replace(message, "4711", "changed", 1))
+}
+
+func TestLayoutIsNoFieldOfAnIntegration(t *testing.T) {
+	t.Parallel()
+	n := nodetest.Start(t, nodetest.Options{})
+	n.Apply("{kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}")
+	p := dial(t, saveRelay(t, n, "adt", "", "{name: out, connection: out, file: {name: a.json, format: json, per: record}, unchanged: true}"))
+	p.send(admit("1", "Doe||"))
+	p.expect("MSA|AA|1")
+	if got, err := os.ReadFile(filepath.Join(n.Dir, "files", "out", "a.json")); !strings.Contains(string(got), "Doe") || strings.Contains(string(got), "layout") {
+		t.Errorf("the file has %s, %v", got, err)
 	}
-	p.send(strings.Replace(admit("3", "Doe"), `\&`, "&", 1))
-	p.expect("MSA|AE|3|")
 }

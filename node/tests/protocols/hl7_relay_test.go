@@ -34,6 +34,11 @@ export const strict = service({ name: "ts.strict", input: t.object({ segments: t
   const { reply } = ctx.conn.tcp("lab").hl7({ message: hl7.format(message) });
   if ("layout" in reply || "layout" in hl7.parse("MSH|^~\\&||")) throw new Error("layout");
 } });
+export const narrow = service({ name: "ts.narrow", input: t.object({ segments: t.array(t.any()) }), handle(ctx, message: any) {
+  if ("layout" in message) throw new Error("layout");
+  hl7.set(message, "PID-3.1", "changed");
+  ctx.conn.tcp("lab").hl7({ message });
+} });
 export const nested = service({ name: "ts.nested", handle(ctx, message) { ctx.invoke("ts.strict", message); } });
 export const typed = service({ name: "ts.typed", input: t.object({ segments: t.array(t.any()), layout: t.optional(t.string()) }),
   handle(ctx, message) { ctx.invoke("ts.relay", message); } });
@@ -54,7 +59,8 @@ export const sum = service({ name: "ts.sum", handle(ctx, { results, rounds }: an
   return total;
 } });`
 
-const relayPython = `from typing import Any
+const relayPython = `from dataclasses import dataclass
+from typing import Any
 from signalbox import Context, service
 from signalbox.library import hl7
 
@@ -62,6 +68,14 @@ from signalbox.library import hl7
 def change(ctx: Context, message: dict[str, Any]) -> None:
     hl7.set(message, "PID-3.1", "changed")
     ctx.conn.tcp("lab").hl7(message)
+
+@dataclass
+class Narrow:
+    segments: list[dict[str, Any]]
+
+@service(name="py.narrow")
+def narrow(ctx: Context, message: Narrow) -> None:
+    ctx.conn.tcp("lab").hl7({"segments": message.segments})
 
 @service(name="py.sum")
 def total(ctx: Context, size: dict[str, int]) -> int:
@@ -125,7 +139,14 @@ func startRelay(t *testing.T, o nodetest.Options) (*nodetest.Node, *lab) {
 		}
 		return nil, err
 	})
-	module, err := sdk.NewModule("go", []service.Service{s}, err)
+	narrow, invalid := sdk.Func("go.narrow", func(ctx *sdk.Ctx, m *struct {
+		Segments []map[string]any `json:"segments"`
+	},
+	) (*struct{}, error) {
+		_, err := ctx.TCPHl7("lab", sdk.TCPHl7Args{Message: m})
+		return nil, err
+	})
+	module, err := sdk.NewModule("go", []service.Service{s, narrow}, err, invalid)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +154,7 @@ func startRelay(t *testing.T, o nodetest.Options) (*nodetest.Node, *lab) {
 	n, l := nodetest.Start(t, o), &lab{}
 	_, port, _ := net.SplitHostPort(connectortest.ServeConns(t, nil, l.serve))
 	n.Apply("kind: outgoing\nname: lab\nspec: {type: tcp, host: 127.0.0.1, allow: [127.0.0.1], tls: {mode: none}, " +
-		"tcp: {connection_per_message: true, final_ae: true}, port: " + port + "}")
+		"tcp: {connection_per_message: true}, port: " + port + "}")
 	n.Deploy("ts", relayTypeScript)
 	return n, l
 }
@@ -182,7 +203,7 @@ func generate(r *rand.Rand, count int, lineEnds ...string) (messages []string) {
 // checkRelay sends generated messages to a new channel, and expects them with this patient ID.
 func checkRelay(t *testing.T, n *nodetest.Node, l *lab, count int, settings, patient string) {
 	t.Helper()
-	p := dial(t, listen(t, n, "in", "", "body: hl7, hl7_exact: true, service: "+settings))
+	p := dial(t, listen(t, n, "in", "", "body: hl7, service: "+settings))
 	messages := generate(testkit.Rand(t), count, "\r", "\r", "\r\n", "\n")
 	for i, m := range messages {
 		_ = p.SetDeadline(time.Now().Add(testkit.Patience))
@@ -213,6 +234,7 @@ func TestPythonRelayIsExact(t *testing.T) {
 	t.Parallel()
 	n, l := startPythonRelay(t)
 	checkRelay(t, n, l, 30, "py.change", "changed")
+	checkRelay(t, n, l, 30, "py.narrow", "4711")
 }
 
 func TestRejectedMessageIsShownAndResent(t *testing.T) {
@@ -223,7 +245,7 @@ func TestRejectedMessageIsShownAndResent(t *testing.T) {
 	message := strings.TrimSuffix(admit("1", "M\xfcller^hunter\\X32\\2||", "||||||8859/1")[1:], "\x1c\r")
 	for async, reply := range map[string]string{"false": "MSA|AE|1|unknown patient\r", "true": "MSA|AA|1"} {
 		l.rejects.Store(new("PID"))
-		p := dial(t, listen(t, n, "in-"+async, "", "body: hl7, hl7_exact: true, service: ts.relay, async: "+async))
+		p := dial(t, listen(t, n, "in-"+async, "", "body: hl7, service: ts.relay, async: "+async))
 		p.send(framed(message))
 		p.expect(reply)
 		failed := unresolvedMessages(t, n, 1)["outgoing_failed"][0]
@@ -238,7 +260,7 @@ func TestRejectedMessageIsShownAndResent(t *testing.T) {
 	}
 
 	l.rejects.Store(new("PID"))
-	n.Apply("kind: channel\nname: web\nspec: {method: POST, path: /hl7, body: hl7, hl7_exact: true, service: ts.relay, messages: {keep: all, content: all, redact: [pid]}}")
+	n.Apply("kind: channel\nname: web\nspec: {method: POST, path: /hl7, body: hl7, service: ts.relay, messages: {keep: all, content: all, redact: [pid]}}")
 	n.Do("POST", "/hl7", framed(message)+"\x1a")
 	l.expect(t, message)
 	var listed []client.Message
@@ -252,7 +274,7 @@ func TestRejectedMessageIsShownAndResent(t *testing.T) {
 	}
 }
 
-func TestExistingServicesAreUnaffected(t *testing.T) {
+func TestFormatWithoutLayoutIsTheStandardForm(t *testing.T) {
 	t.Parallel()
 	n, l := startRelay(t, nodetest.Options{})
 	const header = "MSH|^~\\&|||||||ADT^A01|1|P|2.5\r"
@@ -269,7 +291,7 @@ func TestCorrectionRetainsCharset(t *testing.T) {
 	t.Parallel()
 	n, l := startRelay(t, nodetest.Options{})
 	l.rejects.Store(new("wrong"))
-	p := dial(t, listen(t, n, "in", "", "body: hl7, hl7_exact: true, service: ts.relay"))
+	p := dial(t, listen(t, n, "in", "", "body: hl7, service: ts.relay"))
 	for declared, name := range map[string]string{"8859/1": "M\xfcller", "UNICODE UTF-8": "Müller"} {
 		message := "MSH|^~\\&|||||||ADT^A01|1|P|2.5||||||" + declared + "\rPID|wrong|" + name + "|\r"
 		p.send(framed(message))

@@ -26,6 +26,7 @@ const (
 	replyHangUp  = "hang up"
 	replyGarbage = "garbage"
 	replyOtherID = "other ID" // an AA for another message, and then it hangs up
+	replyLateAE  = "late AE"  // CA, and then AE
 )
 
 // byteReceiver is an MLLP server that stores the bytes of each message.
@@ -73,6 +74,9 @@ func (r *byteReceiver) serve(c net.Conn) {
 			return
 		case replyGarbage:
 			msa = "garbage"
+		case replyLateAE:
+			_, _ = io.WriteString(c, mllpFrame("MSH|^~\\&\rMSA|CA|"+controlID(message)))
+			msa = "MSA|AE|" + controlID(message)
 		case replyOtherID:
 			msa = "MSA|AA|another"
 		}

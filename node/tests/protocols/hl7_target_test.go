@@ -194,7 +194,7 @@ func TestPaceOfHL7Target(t *testing.T) {
 export const relay = service({ name: "manual.relay", handle: (ctx, message: any) => {
   ctx.conn.tcp("lab").hl7({ message: hl7.set(message, "MSH-5", "WARD") });
 } });`)
-	manual := listen(t, n, "manual", "", "body: hl7, hl7_exact: true, service: manual.relay")
+	manual := listen(t, n, "manual", "", "body: hl7, service: manual.relay")
 	built := saveRelay(t, n, "built", "", "{name: lab, connection: lab, hl7: {}, fields: [{to: MSH-5, value: {constant: WARD}}]}")
 	mllpRate(t, built) // warms up the engine
 	own, theirs := testkit.Medians(5, func() float64 { return mllpRate(t, built) }, func() float64 { return mllpRate(t, manual) })

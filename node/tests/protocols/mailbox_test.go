@@ -182,8 +182,7 @@ func TestWarningsAboutMailProviders(t *testing.T) {
 		planned := kittest.Must(n.API.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "a.yaml", Text: text}}}))(t)
 		return strings.Join(planned.Warnings, "\n")
 	}
-	kittest.WantText(t, plan("host: outlook.office365.com}}"), "ping_every=5m")
-	kittest.WantNoText(t, plan("host: outlook.office365.com, ping_every: 5m}}"), "ping_every")
+	kittest.WantNoText(t, plan("host: outlook.office365.com}}"), "ping_every")
 	const channel = "}}\n---\n{kind: channel, name: in, spec: {transport: imap, connection: box, service: signalbox.echo, imap: {after: delete}}}"
 	kittest.WantText(t, plan("host: imap.gmail.com"+channel), "All Mail")
 	kittest.WantNoText(t, plan("host: imap.example.com"+channel), "All Mail")

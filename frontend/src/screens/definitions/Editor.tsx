@@ -5,7 +5,6 @@ import { type Dispatch, lazy, type ReactNode, type SetStateAction, Suspense, use
 import { setAt } from '../../api/pointer'
 import { may, writerOf } from '../../api/role'
 import { Warnings } from '../../shared/changes/Warnings'
-import { withMailPreset } from '../../shared/connections/mailPreset'
 import { withTcpPreset } from '../../shared/connections/tcpPreset'
 import { type Fault, place, shownPointers } from '../../shared/form/check'
 import { type FormContext, FormParts } from '../../shared/form/context'
@@ -146,7 +145,7 @@ export function Draft({ cluster, kind, fields, stored, defaults, view, edit, set
     ...(idPrefix === undefined && { link: (other: string, name: string) => href(['c', cluster.id, 'd', other, name]) }),
     change: (path, value) => setEdit(({ broken: _, ...now }) => {
       const changed = setAt(now.spec, path, value) ?? {}
-      return { ...now, spec: stored ? changed : withMailPreset(kind, now.spec, withTcpPreset(kind, now.spec, changed)) }
+      return { ...now, spec: stored ? changed : withTcpPreset(now.spec, changed) }
     }),
   }
   const { soap, ...generic } = useSoapForm(kind.name, fields, parts)

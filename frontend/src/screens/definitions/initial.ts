@@ -1,9 +1,7 @@
 // What a new definition starts with.
 import { getAt } from '../../api/pointer'
 import type { Kind } from '../../api/types'
-import { withMailPreset } from '../../shared/connections/mailPreset'
 import { recommended } from '../../shared/connections/recommended'
-import { withTcpPreset } from '../../shared/connections/tcpPreset'
 import { ownZone } from '../../shared/jobs/zones'
 import { hasField, withProposed } from './devices/proposed'
 
@@ -14,7 +12,7 @@ export function initialSpec(kind: Kind): object {
 }
 
 /** The settings that the form would have after the user chose a type. */
-export const initialSpecOfType = (kind: Kind, type: string): unknown => withProposed(kind, withMailPreset(kind, {}, withTcpPreset(kind, {}, { ...initialSpec(kind), type })))
+export const initialSpecOfType = (kind: Kind, type: string): unknown => withProposed(kind, { ...initialSpec(kind), type })
 
 /** Whether a new connection's settings leave its system open. A URL or SOAP settings imply the default type. */
 export const lacksSystem = (kind: string, spec: unknown): boolean => kind === 'outgoing' && ['type', 'url', 'soap'].every((name) => getAt(spec, [name]) === undefined)

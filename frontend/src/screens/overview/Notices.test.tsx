@@ -28,10 +28,3 @@ test.each([['', 'disk buffer.<details'], [' (3 MQTT channels have no buffer)', '
   expect(shownTo('admin')).toMatch(/href="[^"]*\/d\/channel\/plant\?tab=form".*Set up the disk buffer/)
   expect(shownTo('viewer')).not.toContain('Set up the disk buffer')
 })
-
-test('mail connections without a confirmation timeout are translated and linked', () => {
-  const parts = ['outgoing %s: the timeout limits a whole mail, so %s', 'a slow upload is aborted and a late confirmation is missed; set smtp.confirm_timeout=10m'] as const
-  for (const part of parts) expect(readFileSync('../node/internal/ops/specwarnings/smtp.go', 'utf8')).toContain(`"${part}"`)
-  const status = { warnings: [parts[0].replace('%s', 'mail, …').replace('%s', parts[1])] } as Status
-  expect(renderToStaticMarkup(<Notices cluster={clusterAs('admin')} status={status} />)).toMatch(/\/d\/outgoing\/mail\?tab=form">Connection mail<\/a><\/div>The timeout [^=]*10 minutes\.<details/)
-})

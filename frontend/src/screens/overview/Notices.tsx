@@ -5,9 +5,8 @@ import { may } from '../../api/role'
 import { type Cluster, type Finding, type Status, Text } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { ServerText } from '../../shared/ui/Cause'
-import { definitionLabel } from '../../shared/ui/kinds'
 import { Panel } from '../../shared/ui/Panel'
-import { noticeSubjects, noticeText, unbufferedChannel } from '../../shared/ui/phrases'
+import { noticeText, unbufferedChannel } from '../../shared/ui/phrases'
 import { readable } from '../../shared/ui/readable'
 import { t } from '../../text'
 
@@ -22,12 +21,6 @@ function BufferButton({ cluster, warning }: { cluster: Cluster; warning: string 
   return <Button variant="default" flex="none" component="a" href={href(['c', cluster.id, 'd', 'channel', channel], { tab: 'form' })}>{t('mqtt.buffer.setUp')}</Button>
 }
 
-function Subjects({ cluster, warning }: { cluster: Cluster; warning: string }): ReactNode {
-  const subjects = noticeSubjects(warning)
-  if (subjects.length === 0) return null
-  return <div className="row wrap">{subjects.map((one) => <a key={one.name} href={href(['c', cluster.id, 'd', one.kind, one.name], { tab: 'form' })}>{definitionLabel(one)}</a>)}</div>
-}
-
 /** The status's warnings, except those that a finding reports too. */
 export function Notices({ cluster, status }: { cluster: Cluster; status: Status }) {
   const notices = (status.warnings ?? []).filter((text) => !status.health?.findings.some((one) => reports(one, text)))
@@ -38,7 +31,6 @@ export function Notices({ cluster, status }: { cluster: Cluster; status: Status 
         <div key={text} className="overview-notice">
           <Info size={14} className="quiet" aria-hidden />
           <div className="grow">
-            <Subjects cluster={cluster} warning={text} />
             <ServerText text={text} reword={(original) => noticeText(original) ?? readable(original)} />
           </div>
           <BufferButton cluster={cluster} warning={text} />

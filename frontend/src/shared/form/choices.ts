@@ -14,6 +14,7 @@ export function choiceLabel(path: string, value: string): string {
 /** The transport of a channel, or of a message, which can also come from a job or a workflow. */
 export function transportLabel(transport: string): string {
   if (transport === 'workflow') return t('workflows.workflow')
+  if (transport === 'late_ack') return t('messages.lateAck')
   return transport === 'scheduler' ? t('kinds.one.job') : choiceLabel('channel.transport', transport)
 }
 

@@ -4,7 +4,6 @@ import { same } from '../values/diff'
 import type { FormContext } from './context'
 import { labelOf } from './labels'
 import { applies, type Field } from './model'
-import { isPreset } from './presets'
 
 /** The fields of an object and its place in the spec. */
 export interface Level {
@@ -37,7 +36,7 @@ export function hasFault({ faults, warnings }: Pick<Form, 'faults' | 'warnings'>
 
 export function isCustomized(spec: unknown, { field, at, inner }: Placed): boolean {
   const value = getAt(spec, at)
-  return inner ? inner.some((one) => isCustomized(spec, one)) : !field.summarized && !isEmpty(value) && !same(value, field.default) && !isPreset(at, value)
+  return inner ? inner.some((one) => isCustomized(spec, one)) : !field.summarized && !isEmpty(value) && !same(value, field.default)
 }
 
 export const isRequired = ({ field, unusedWith }: Placed): boolean => field.required || (field.requiredIfUsed === true && !unusedWith)

@@ -4,7 +4,6 @@ import { definitionLabel } from './kinds'
 
 const unbuffered = /^channel (?<name>.+?): its messages wait at the broker, which drops them when its queue is full; set [^;]+ nodes=NAME(?: \((?<count>\d+) MQTT channels have no buffer\))?$/
 
-const mailTimeout = /^outgoing (?<names>.+): the timeout limits a whole mail, so [^;]+; set smtp\.confirm_timeout=10m$/
 
 /** Each pattern matches a whole sentence, so that no fact is dropped. Its groups are the text's arguments. */
 const phrases: readonly (readonly [RegExp, Key])[] = [
@@ -55,7 +54,6 @@ const phrases: readonly (readonly [RegExp, Key])[] = [
 
 /** The warnings of a cluster's status. Their remaining facts are under Details. */
 const notices: typeof phrases = [
-  [mailTimeout, 'notice.mailTimeout'],
   [/^jobs: the scheduler is .+$/, 'notice.scheduler'],
   [/^jobs: all jobs are paused.*$/, 'notice.jobsPaused'],
   [/^jobs: (?<name>.+) was paused after repeated failures$/, 'notice.jobPaused'],
@@ -75,12 +73,6 @@ export function noticeText(text: string): string | undefined {
   const [pattern, key] = notices.find(([one]) => one.test(text)) ?? []
   const { list = '', ...args } = pattern?.exec(text)?.groups ?? {}
   return key && t(key, { ...args, list: withoutRest(list) })
-}
-
-/** The definitions in whose forms a warning of the status is resolved. */
-export function noticeSubjects(text: string): { kind: string; name: string }[] {
-  const connections = mailTimeout.exec(text)?.groups?.names?.split(', ') ?? []
-  return connections.filter((name) => name !== '…').map((name) => ({ kind: 'outgoing', name }))
 }
 
 /** Labels the definitions in a list such as: channel "a" in /path, job "b". */

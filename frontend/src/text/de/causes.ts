@@ -52,7 +52,6 @@ export const causes = {
   'cause.mail_sender': 'Der Mailserver lehnt die Absenderadresse ab. Korrigieren Sie den Absender oder erlauben Sie dem Konto, unter dieser Adresse zu senden. Wartende Nachrichten laufen dann automatisch weiter.',
   'cause.mail_sessions': 'Das Postfach hat zu viele gleichzeitige Sitzungen. Nachrichten warten und laufen automatisch weiter. Hält das an, prüfen Sie, welche anderen Programme das Postfach nutzen.',
   'cause.mail_unconfirmed': 'Der Mailserver hat eine E-Mail nicht bestätigt; sie wurde möglicherweise gesendet. Sie wird nicht automatisch wiederholt. Prüfen Sie, ob sie angekommen ist, und halten Sie das unter Aufgaben fest, falls sie dort steht. Tritt das öfter auf, erhöhen Sie die Zeitlimits.',
-  'cause.no_confirm_timeout': 'Das Zeitlimit von {timeout} gilt für die ganze E-Mail. Eine langsame Übertragung wird daher abgebrochen und eine späte Bestätigung verpasst. Setzen Sie unter Erweitert das Zeitlimit für die Bestätigung auf 10 Minuten.',
   'cause.no_message_named': 'Der Eintrag stammt aus einer früheren Version und nennt keine Nachricht. Senden Sie alle daran gescheiterten erneut.',
   'cause.no_response': 'Der Server hat nicht rechtzeitig geantwortet. Prüfen Sie, ob er läuft und keine Firewall ihn sperrt.',
   'cause.no_scheduler': 'Kein Knoten plant Jobs ein. Prüfen Sie, ob ein Knoten in der Rotation ist.',

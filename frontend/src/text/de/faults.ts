@@ -36,7 +36,6 @@ export const faults = {
   'notice.jobsAmbiguous': 'Weitere Jobs mit mehrdeutigem Zeitplan: {count}',
   'notice.jobsFailed': 'Der letzte Lauf dieser Jobs ist fehlgeschlagen: {list}',
   'notice.jobsPaused': 'Alle Jobs sind pausiert.',
-  'notice.mailTimeout': 'Das Zeitlimit dieser Verbindungen gilt für die ganze E-Mail. Eine langsame Übertragung wird daher abgebrochen und eine späte Bestätigung verpasst. Setzen Sie unter Erweitert das Zeitlimit für die Bestätigung auf 10 Minuten.',
   'notice.schedule': 'Prüfen Sie den Zeitplan des Jobs {name}. Er läuft möglicherweise zu anderen Zeiten als erwartet.',
   'notice.scheduler': 'Jobs starten möglicherweise nicht pünktlich, weil der Scheduler nicht normal arbeitet.',
   'phrase.claim.expired': 'Der Einmalcode ist abgelaufen. Er gilt eine Stunde oder für {count} Versuche. Für einen neuen starten Sie den Knoten neu oder führen auf seinem Host dies aus: signalbox claim --new-code --dir DIR',

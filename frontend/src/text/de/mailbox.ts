@@ -11,7 +11,6 @@ export const mailbox = {
   'cause.consent_revoked': 'Die Anmeldung für {security} ist abgelaufen oder wurde beim Anbieter widerrufen. Melden Sie sich erneut an; wartende Nachrichten laufen dann weiter.',
   'cause.consent_scope_missing': 'Der Anbieter hat diese Berechtigungen nicht erteilt: {scopes}. Fügen Sie sie der Anwendung hinzu, melden Sie sich erneut an und stimmen Sie allen zu.',
   'cause.gmail_archives': 'Gmail behält gelöschte E-Mails standardmäßig in „Alle Nachrichten“. Um sie zu entfernen, verschieben Sie verarbeitete E-Mails stattdessen in den Papierkorb von Gmail.',
-  'cause.imap_frequent_logins': 'Die Zustandsprüfungen melden sich so oft an, dass Microsoft 365 das Postfach sperren kann. Setzen Sie das Ping-Intervall auf 5 Minuten.',
   'cause.oauth_client_rejected': 'Der Anbieter lehnt die Client-ID oder das Client-Geheimnis ab. Geben Sie den Wert des Geheimnisses ein, nicht seine ID, und prüfen Sie, ob es abgelaufen ist.',
   'cause.refresh_token_copied': 'Dieser Cluster ist eine Testkopie, und das Refresh-Token von {security} gehört dem Original. Autorisieren Sie die Anwendung erneut, und geben Sie das neue Token ein.',
   'consent.again': 'Erneut anmelden',

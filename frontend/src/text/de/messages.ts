@@ -39,6 +39,7 @@ export const messages = {
   'messages.help': 'Nachrichten aus Kanälen, Jobs und manuellen Aufrufen auf allen Knoten.',
   'messages.in': 'Bytes (Ein)',
   'messages.invoked': 'Ausgeführter Dienst',
+  'messages.lateAck': 'Späte HL7-Ablehnung',
   'messages.job': 'Job {name}',
   'messages.newest': 'die neuesten {n}',
   'messages.nothing': 'Keine passenden Nachrichten',

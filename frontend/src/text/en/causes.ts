@@ -51,7 +51,6 @@ export const causes = {
   'cause.mail_sender': 'The mail server rejects the sender address. Correct the sender, or permit the account to send from it. Waiting messages then continue automatically.',
   'cause.mail_sessions': 'The mailbox has too many sessions at once. Messages wait and continue automatically. If this persists, check which other programs use the mailbox.',
   'cause.mail_unconfirmed': 'The mail server did not confirm a mail, so it may have been sent. It is not sent again automatically. Check whether it has arrived, and record that under To do if it is listed there. If this recurs, raise the timeouts.',
-  'cause.no_confirm_timeout': 'The timeout of {timeout} limits a whole mail, so a slow upload is aborted and a late confirmation is missed. Under Advanced, set Confirmation timeout to 10 minutes.',
   'cause.no_message_named': 'The record is from an earlier release and names no message. Resend any that failed on it.',
   'cause.no_response': 'The server did not respond in time. Check that it is running and that no firewall blocks it.',
   'cause.no_scheduler': 'No node is scheduling jobs. Check that a node is in rotation.',

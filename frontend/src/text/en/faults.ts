@@ -35,7 +35,6 @@ export const faults = {
   'notice.jobsAmbiguous': 'Further jobs with an ambiguous schedule: {count}',
   'notice.jobsFailed': 'The last run of these jobs failed: {list}',
   'notice.jobsPaused': 'All jobs are paused.',
-  'notice.mailTimeout': 'The timeout of these connections limits a whole mail, so a slow upload is aborted and a late confirmation is missed. Under Advanced, set Confirmation timeout to 10 minutes.',
   'notice.schedule': 'Check the schedule of the job {name}. It may run at other times than you expect.',
   'notice.scheduler': 'Jobs may not start on time, because the scheduler is not working normally.',
   'phrase.claim.expired': 'The one-time code has expired. It is valid for one hour or {count} attempts. To get a new one, restart the node, or run this on its host: signalbox claim --new-code --dir DIR',

@@ -10,7 +10,6 @@ export const mailbox = {
   'cause.consent_revoked': 'The sign-in for {security} has expired or was revoked at the provider. Sign in again; waiting messages then continue.',
   'cause.consent_scope_missing': 'The provider has not granted these permissions: {scopes}. Add them to the application, sign in again and accept all of them.',
   'cause.gmail_archives': 'By default, Gmail retains deleted mail in All Mail. To remove it, move processed mail to Gmail’s trash folder instead.',
-  'cause.imap_frequent_logins': 'The health checks log in so often that Microsoft 365 may block the mailbox. Set the ping interval to 5 minutes.',
   'cause.oauth_client_rejected': 'The provider rejects the client ID or the client secret. Enter the secret’s value, not its ID, and check that it has not expired.',
   'cause.refresh_token_copied': 'This cluster is a test copy, and the refresh token of {security} belongs to the original. Authorize the application again, and enter the new token.',
   'consent.again': 'Sign in again',

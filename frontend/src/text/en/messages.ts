@@ -38,6 +38,7 @@ export const messages = {
   'messages.help': 'Messages from channels, jobs and manual calls on all nodes.',
   'messages.in': 'Bytes in',
   'messages.invoked': 'Ran service',
+  'messages.lateAck': 'Late HL7 rejection',
   'messages.job': 'Job {name}',
   'messages.newest': 'latest {n}',
   'messages.nothing': 'No matching messages',

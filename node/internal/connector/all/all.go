@@ -29,6 +29,7 @@ import (
 	"signalbox.internal/node/internal/connector/tcp"
 	"signalbox.internal/node/internal/connector/websocket"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 )
 
 // Config is what connectors need of the node besides their definitions.
@@ -40,6 +41,7 @@ type Config struct {
 
 	Registerer prometheus.Registerer // may be nil
 	Spool      *service.Spool        // stores downloads; may be nil
+	Tracer     *trace.Tracer         // receives failures that follow their call; may be nil
 
 	// For channels that listen; see [tcp.Config].
 	Listen func(ctx context.Context, address string) (net.Listener, error)
@@ -69,7 +71,7 @@ func Connectors(cfg Config) []connector.Connector {
 		smb.Connector{Spool: cfg.Spool},
 		s3.Connector{Spool: cfg.Spool},
 		websocket.Connector{},
-		tcp.New(tcp.Config{Listen: cfg.Listen, TLS: cfg.TLS, Registerer: cfg.Registerer, Log: cfg.Log}),
+		tcp.New(tcp.Config{Listen: cfg.Listen, TLS: cfg.TLS, Registerer: cfg.Registerer, Tracer: cfg.Tracer, Log: cfg.Log}),
 		modbus.New(),
 		opcua.Connector{},
 	}

@@ -207,7 +207,7 @@ func describeFailure(o outcome) (text string, permanent bool) {
 	}
 	details, _ := f.Details.(map[string]any)
 	if reason, _ := details["text"].(string); f.Code == service.CodeOutgoing && details["code"] == "AE" && reason != "" {
-		f.Error = reason // of a receiver with tcp.final_ae
+		f.Error = reason // the receiver's own
 	}
 	if len(f.Error) > maxAckText { // with ASCII dots, because that is HL7's default character set
 		return textlimit.Prefix(f.Error, maxAckText-len("...")) + "...", true

@@ -13,15 +13,17 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/trace"
 )
 
-// Config is what the channels need from the node.
+// Config is what channels and connections need from the node.
 type Config struct {
 	// Listen opens a port, or takes it over from the previous process.
 	Listen func(ctx context.Context, address string) (net.Listener, error)
 	// TLS returns the current settings of the traffic port. They are nil or lack GetCertificate if it has no certificate.
 	TLS        func() (config *tls.Config, required bool)
 	Registerer prometheus.Registerer // can be nil
+	Tracer     *trace.Tracer         // receives the messages that are rejected after CA; can be nil
 	Log        *slog.Logger
 }
 

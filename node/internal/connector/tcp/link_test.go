@@ -21,7 +21,12 @@ import (
 // connect defines the connection "peer" with further settings.
 func connect(t *testing.T, address, settings string) *connectortest.Box {
 	t.Helper()
-	c := tcp.New(tcp.Config{})
+	return connectWith(t, tcp.Config{}, address, settings)
+}
+
+func connectWith(t *testing.T, cfg tcp.Config, address, settings string) *connectortest.Box {
+	t.Helper()
+	c := tcp.New(cfg)
 	if err := connector.Declare([]connector.Connector{c}); err != nil {
 		t.Fatal(err)
 	}

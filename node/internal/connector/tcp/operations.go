@@ -62,7 +62,7 @@ func send(ctx context.Context, l *link, _ *service.Call, a *messageArgs) (sendRe
 	if err != nil {
 		return sendResult{}, err
 	}
-	return sendResult{}, l.exchange(ctx, frame, nil)
+	return sendResult{}, l.exchange(ctx, frame, exchangeOptions{}, nil)
 }
 
 type reply struct {
@@ -75,7 +75,7 @@ func request(ctx context.Context, l *link, _ *service.Call, a *messageArgs) (out
 	if err != nil {
 		return out, err
 	}
-	err = l.exchange(ctx, frame, func(c *outbound) (bool, error) {
+	err = l.exchange(ctx, frame, exchangeOptions{raw: true}, func(c *outbound) (bool, error) {
 		data, err := c.receive()
 		if err != nil {
 			return false, err
@@ -101,13 +101,7 @@ type hl7Args struct {
 
 // Read implements [connector.Reader].
 func (a *hl7Args) Read(operation string) (err error) {
-	if text, isText := ordered.Text(a.Message); isText {
-		a.message, err = hl7.ParseExact(text)
-	} else if a.Message == nil {
-		err = errors.New("message is required")
-	} else {
-		err = a.message.UnmarshalJSON(a.Message)
-	}
+	a.message, err = readMessage(a.Message)
 	if err == nil && textAt(a.message, "MSH-10") == "" {
 		err = errors.New("MSH-10 is empty; set a control ID, by which the acknowledgement is matched")
 	}
@@ -117,6 +111,18 @@ func (a *hl7Args) Read(operation string) (err error) {
 	return nil
 }
 
+// readMessage accepts a parsed message, or its text.
+func readMessage(argument json.RawMessage) (m hl7.Message, err error) {
+	if text, isText := ordered.Text(argument); isText {
+		return hl7.ParseExact(text)
+	}
+	if argument == nil {
+		return m, errors.New("message is required")
+	}
+	err = m.UnmarshalJSON(argument)
+	return m, err
+}
+
 type acknowledgement struct {
 	Code  string       `json:"code" help:"MSA-1, which is AA or CA. It is empty if the message requests no acknowledgement."`
 	Text  string       `json:"text" help:"MSA-3."`
@@ -124,6 +130,7 @@ type acknowledgement struct {
 }
 
 func sendHL7(ctx context.Context, l *link, call *service.Call, a *hl7Args) (out acknowledgement, err error) {
+	a.restoreLayout(call)
 	wrap := l.framing.wrapExactHL7
 	if bytes.HasPrefix(a.Message, []byte(`"`)) { // earlier releases escaped reserved bytes in a text
 		wrap = l.framing.wrapHL7
@@ -145,12 +152,18 @@ func sendHL7(ctx context.Context, l *link, call *service.Call, a *hl7Args) (out 
 		return out, l.sendAlone(ctx, frame, a.message, record)
 	}
 	if wanted.level(true) == "" {
-		return out, record.finish(l.exchangeWith(ctx, frame, exchangeOptions{record: record}, nil))
+		return out, record.finish(l.exchange(ctx, frame, exchangeOptions{record: record}, nil))
 	}
-	err = l.exchangeWith(ctx, frame, exchangeOptions{record: record}, func(c *outbound) (bool, error) {
+	sent := acceptedMessage{controlID: textAt(a.message, "MSH-10"), content: a.Message, sender: senderOf(call)}
+	o := exchangeOptions{record: record, controlID: sent.controlID, applicationAck: requestsApplicationAck(a.message)}
+	err = l.exchange(ctx, frame, o, func(c *outbound) (bool, error) {
 		m, err := l.awaitAck(c, a.message)
-		if err == nil && l.ApplicationAck && expectsApplicationAck(a.message, m) {
-			m, err = l.awaitApplicationAck(ctx, c, a.message, m)
+		if err == nil && textAt(m, "MSA-1") == "CA" {
+			sent.sender.keys = call.Keys()
+			c.accepted.add(sent)
+			if l.ApplicationAck && o.applicationAck {
+				m, err = l.awaitApplicationAck(ctx, c, a.message, m)
+			}
 		}
 		if err != nil {
 			return false, err
@@ -160,8 +173,7 @@ func sendHL7(ctx context.Context, l *link, call *service.Call, a *hl7Args) (out 
 			record.set(service.WriteNotExecuted)
 			return false, l.negative(out)
 		}
-		// After CA, an application acknowledgement with the same MSA-2 can follow.
-		return out.Code == "AA" || slices.Contains([]string{"", "NE"}, textAt(a.message, "MSH-16")), nil
+		return true, nil
 	})
 	return out, record.finish(err)
 }
@@ -185,8 +197,8 @@ func (f framing) wrapExactHL7(m hl7.Message, fallback string) ([]byte, error) {
 
 const defaultErrorWait = 2 * time.Second
 
-func expectsApplicationAck(sent, reply hl7.Message) bool {
-	return textAt(reply, "MSA-1") == "CA" && slices.Contains([]string{"AL", "SU", "ER"}, textAt(sent, "MSH-16"))
+func requestsApplicationAck(m hl7.Message) bool {
+	return slices.Contains([]string{"AL", "SU", "ER"}, textAt(m, "MSH-16"))
 }
 
 // awaitApplicationAck returns the reply that follows CA, and confirms it if it requests that. The
@@ -205,6 +217,7 @@ func (l *link) awaitApplicationAck(ctx context.Context, c *outbound, sent, accep
 	if err != nil && !invalid && onlyErrors {
 		return accepted, nil
 	}
+	c.accepted.take(textAt(sent, "MSH-10")) // this call reports its outcome
 	if err != nil {
 		seen := connector.Rejected(l.host.Name(), errors.New("the server accepted the message with CA, but sent no valid application acknowledgement in time; "+
 			"check the message there, and unset tcp.application_ack if the server replies on another connection"))
@@ -214,12 +227,7 @@ func (l *link) awaitApplicationAck(ctx context.Context, c *outbound, sent, accep
 		}
 		return m, seen
 	}
-	if ackRequestOf(m, "").level(true) == "C" {
-		confirmation, _ := m.Ack("CA", "", time.Now()) // the code and the header are valid
-		if frame, err := l.framing.wrapHL7(confirmation, l.Charset); err == nil {
-			_, _ = c.socket.Write(frame) // a failure does not change the message's outcome
-		}
-	}
+	c.confirm(m)
 	return m, nil
 }
 
@@ -250,7 +258,7 @@ func decodeReply(data []byte, fallback string) (hl7.Message, error) {
 	return m, nil
 }
 
-// awaitAck returns the first reply that refers to the message, and skips those for others.
+// awaitAck returns the first reply that refers to the message, and handles or skips those for others.
 func (l *link) awaitAck(c *outbound, sent hl7.Message) (hl7.Message, error) {
 	id, skipped := textAt(sent, "MSH-10"), ""
 	for {
@@ -269,6 +277,8 @@ func (l *link) awaitAck(c *outbound, sent hl7.Message) (hl7.Message, error) {
 		switch {
 		case code == "":
 			return m, &replyError{errors.New("the reply has no acknowledgement code in MSA-1")}
+		case c.settleLate(m, id):
+			continue
 		case acknowledged == id, acknowledged == "" && code != "AA" && code != "CA": // the server could not read the ID
 			return m, nil
 		}
@@ -278,13 +288,18 @@ func (l *link) awaitAck(c *outbound, sent hl7.Message) (hl7.Message, error) {
 
 // negative returns the error for a negative acknowledgement.
 func (l *link) negative(ack acknowledgement) error {
+	return l.rejection("the server did not accept the message", ack)
+}
+
+// rejection adds the code and the reason of a negative acknowledgement to a summary.
+func (l *link) rejection(summary string, ack acknowledgement) error {
 	for _, path := range []string{"ERR-8", "ERR-3.2", "ERR-1.4.2"} {
 		if ack.Text == "" {
 			ack.Text = textAt(*ack.Reply, path)
 		}
 	}
 	ack.Code, ack.Text = textlimit.Bytes(ack.Code, 10), textlimit.Bytes(ack.Text, 500)
-	seen := connector.Rejected(l.host.Name(), fmt.Errorf("the server did not accept the message: %s %q", ack.Code, ack.Text))
+	seen := connector.Rejected(l.host.Name(), fmt.Errorf("%s: %s %q", summary, ack.Code, ack.Text))
 	seen.Err.Details = map[string]any{"connection": l.host.Name(), "sent": true, "code": ack.Code, "text": ack.Text}
 	if l.FinalAE && ack.Code == "AE" {
 		seen.Err.Status = http.StatusUnprocessableEntity

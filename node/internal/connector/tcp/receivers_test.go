@@ -17,21 +17,22 @@ import (
 
 func TestAcknowledgementSettings(t *testing.T) {
 	t.Parallel()
-	const both = `"final_ae":true,"application_ack":true`
+	const waits = `"application_ack":true`
 	for name, tc := range map[string]struct{ settings, application, reply, want string }{
 		"Latin-1 text":     {reply: ack("AA", "1|\xfcbernommen \\XFC\\"), want: `"text":"übernommen ü"`},
 		"line break":       {reply: ack("AA", "1|all\rdone"), want: `"text":"all done"`},
 		"undecodable data": {reply: ack("AA", "1\rPID|\xfc"), want: "502 peer: the reply is not valid"},
-		"AE by default":    {reply: ack("AE", "1"), want: "502 "},
+		"AE by default":    {reply: ack("AE", "1"), want: "422 "},
+		"AE is retried":    {settings: `"final_ae":false`, reply: ack("AE", "1"), want: "502 "},
 		"CA by default":    {reply: ack("CA", "1") + ack("AE", "1"), want: `"code":"CA"`},
-		"final AE":         {settings: both, reply: ack("AE", "1"), want: "422 "},
-		"AR is temporary":  {settings: both, reply: ack("AR", "1"), want: "502 "},
-		"CA, then AE":      {settings: both, reply: ack("CA", "1") + ack("AE", "1"), want: "422 "},
-		"CA, then AA":      {settings: both, reply: ack("CA", "1") + ack("AE", "0") + ack("AA", "1"), want: `"code":"AA"`},
-		"only CA":          {settings: both, reply: ack("CA", "1"), want: "424 "},
-		"ER, then AE":      {settings: both + `,"error_wait":"25s"`, application: "ER", reply: ack("CA", "1") + ack("AE", "1"), want: "422 "},
-		"ER, then closed":  {settings: both, application: "ER", reply: ack("CA", "1"), want: `"code":"CA"`},
-		"not requested":    {settings: both, application: "NE", reply: ack("CA", "1"), want: `"code":"CA"`},
+		"final AE":         {settings: waits, reply: ack("AE", "1"), want: "422 "},
+		"AR is temporary":  {settings: waits, reply: ack("AR", "1"), want: "502 "},
+		"CA, then AE":      {settings: waits, reply: ack("CA", "1") + ack("AE", "1"), want: "422 "},
+		"CA, then AA":      {settings: waits, reply: ack("CA", "1") + ack("AE", "0") + ack("AA", "1"), want: `"code":"AA"`},
+		"only CA":          {settings: waits, reply: ack("CA", "1"), want: "424 "},
+		"ER, then AE":      {settings: waits + `,"error_wait":"25s"`, application: "ER", reply: ack("CA", "1") + ack("AE", "1"), want: "422 "},
+		"ER, then closed":  {settings: waits, application: "ER", reply: ack("CA", "1"), want: `"code":"CA"`},
+		"not requested":    {settings: waits, application: "NE", reply: ack("CA", "1"), want: `"code":"CA"`},
 	} {
 		address, _ := serveMLLP(t, func(c net.Conn, _ string) {
 			_, _ = io.WriteString(c, tc.reply)
@@ -104,6 +105,8 @@ func TestLimitedReceivers(t *testing.T) {
 			b = connect(t, address, "")
 			b.Must("tcp.hl7", hl7Args("1", "", ""))
 			b.Refused("tcp.hl7", hl7Args("2", "", ""), service.CodeOutgoing, "tcp.connection_per_message")
+			b.Must("tcp.hl7", hl7Args("2", "", ""))
+			b.Must("tcp.hl7", hl7Args("3", "", ""))
 		}
 	}
 }

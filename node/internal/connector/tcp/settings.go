@@ -110,9 +110,9 @@ type connectionSettings struct {
 	MaxOpen     int      `json:"max_open" title:"Max connections" help:"Connections per node. Each carries one message at a time, and further calls wait." default:"1" min:"1" max:"1000" advanced:"true" class:"portable"`
 	MaxReply    odb.Size `json:"max_reply" title:"Max reply size" help:"A larger reply fails the call. At most 16MiB." default:"1MiB" advanced:"true" class:"portable"`
 
-	ConnectionPerMessage bool `json:"connection_per_message,omitempty" title:"One connection per message" help:"Close the connection after each message. Without it, a receiver that closes connections itself can miss messages." class:"portable"`
+	ConnectionPerMessage bool `json:"connection_per_message,omitempty" title:"One connection per message" help:"Also close the connection after each message that has a reply. Set it if the receiver closes connections itself, or the next message can fail." class:"portable"`
 	FinalAE              bool `json:"final_ae" title:"Treat AE as final" help:"An HL7 message that the receiver rejects with AE is not retried, and a waiting sender gets AE with the receiver's text." default:"true" was:"false" class:"portable"`
-	ApplicationAck       bool `json:"application_ack,omitempty" title:"Wait for application acknowledgement" help:"After CA, wait for AA, AE or AR if MSH-16 is AL, SU or ER. Set it if the receiver sends both on the same connection." class:"portable"`
+	ApplicationAck       bool `json:"application_ack,omitempty" title:"Wait for application acknowledgement" help:"After CA, the call waits for AA, AE or AR if MSH-16 is AL, SU or ER. Otherwise it succeeds, and a later rejection becomes a failed message of its own." class:"portable"`
 
 	ErrorWait odb.Duration `json:"error_wait,omitempty" title:"Wait for an error" help:"With application_ack, if MSH-16 is ER: a message has succeeded if no error arrives for this long after CA. 0s means 2s." advanced:"true" class:"portable"`
 }

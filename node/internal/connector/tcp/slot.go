@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -12,11 +14,15 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// closeWait is how long a server gets to close its side after a connection's only message.
-const closeWait = time.Second
+const (
+	// closeWait is how long a server gets to close its side after a connection's last message.
+	closeWait = time.Second
+	// applicationAckWait is how long a connection stays open after its only message, unless another one needs
+	// the slot. Some servers drop a pending acknowledgement when the sending side is closed.
+	applicationAckWait = 5 * time.Second
+)
 
-// slot is a place in the pool. Its connection is replaced when calls with and without a reply
-// alternate, so that a request cannot read a reply that the server has sent anyway.
+// slot is a place in the pool. Its connection is replaced for a message that must not share it.
 type slot struct {
 	current atomic.Pointer[outbound]
 	closed  atomic.Bool
@@ -30,7 +36,7 @@ func (l *link) newSlot(ctx context.Context) (*slot, error) {
 }
 
 // Reusable implements [pool.Conn].
-func (s *slot) Reusable(time.Duration) bool { return s.current.Load().reusable() }
+func (s *slot) Reusable(time.Duration) bool { return !s.current.Load().isClosed() }
 
 // Close implements [pool.Conn].
 func (s *slot) Close() {
@@ -38,15 +44,17 @@ func (s *slot) Close() {
 	s.current.Load().close()
 }
 
-// connectionFor returns the slot's connection, or a new one if that is of the other kind or an unused one is required.
-func (l *link) connectionFor(ctx context.Context, s *slot, oneWay, unused bool) (*outbound, error) {
+// connectionFor returns the slot's connection, or a new one if the message cannot follow the earlier ones. The
+// caller must call [outbound.watch] when it has finished.
+func (l *link) connectionFor(ctx context.Context, s *slot, o exchangeOptions) (*outbound, error) {
 	c := s.current.Load()
-	if !c.used || c.oneWay == oneWay && !unused {
+	ambiguous := c.accepted.has(o.controlID) || o.raw && !c.accepted.isEmpty() // a late acknowledgement could pass for the reply
+	if c.messages == 0 || !o.unused && !ambiguous && c.claim() {
 		return c, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, l.spec.Timeout.Std())
 	defer cancel()
-	if c.oneWay { // the server may still be reading
+	if c.oneWay { // only the server's close shows that it has read the message
 		c.finish(timeLeft(ctx, l.spec.Timeout.Std()) / 2)
 	} else {
 		c.finish(timeLeft(ctx, closeWait))
@@ -69,35 +77,37 @@ func timeLeft(ctx context.Context, wait time.Duration) time.Duration {
 	return wait
 }
 
-// exchange sends a frame and calls read, unless that is nil, for the reply. The connection is closed
-// unless read reports it as clean, so that a late reply never reaches a later call.
-func (l *link) exchange(ctx context.Context, frame []byte, read func(c *outbound) (clean bool, err error)) error {
-	return l.exchangeWith(ctx, frame, exchangeOptions{}, read)
-}
-
 type exchangeOptions struct {
 	record *outcomeRecord // its outcome is unknown once the frame is written; it can be nil
 	unused bool           // the connection must not have carried another frame
+	raw    bool           // the next frame is the reply, whatever it contains
+
+	controlID      string // of an HL7 message
+	applicationAck bool   // the message requests a second acknowledgement after CA
 }
 
-// exchangeWith is [link.exchange] with options.
-func (l *link) exchangeWith(ctx context.Context, frame []byte, o exchangeOptions, read func(c *outbound) (clean bool, err error)) error {
+// exchange sends a frame and calls read, unless that is nil, for the reply. The connection is closed
+// unless read reports it as clean, so that a late reply never reaches a later call.
+func (l *link) exchange(ctx context.Context, frame []byte, o exchangeOptions, read func(c *outbound) (clean bool, err error)) error {
 	if pacer := connector.PacerOf(ctx); pacer != nil {
 		if err := pacer.Wait(ctx); err != nil {
 			return err
 		}
 	}
+	o.unused = o.unused || read == nil // nothing would show that the server has dropped a connection
 	start, limit := time.Now(), l.spec.Timeout.Std()
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, deadline.Sub(start))
 	}
 	return l.pool.Transfer(ctx, true, func(s *slot, timeout *progress.Timeout) (bool, error) {
-		c, err := l.connectionFor(ctx, s, read == nil, o.unused)
+		c, err := l.connectionFor(ctx, s, o)
 		if err != nil {
 			return false, connector.Unavailable(l.host.Name(), false, err)
 		}
+		defer c.watch()
 		if read == nil {
-			c.discard()
+			c.oneWay = true
+			c.spend()
 		} else if err := l.replies.admit(start, time.Now(), limit); err != nil {
 			busy := connector.Unavailable(l.host.Name(), false, err).Err
 			busy.Details = map[string]any{"connection": l.host.Name(), "sent": false, "busy": true}
@@ -122,15 +132,26 @@ func (l *link) exchangeWith(ctx context.Context, frame []byte, o exchangeOptions
 			return false, connector.Unavailable(l.host.Name(), true, fmt.Errorf("cannot read the reply: %w", errUnframed))
 		case err != nil:
 			return false, l.explain(c, err)
-		case l.ConnectionPerMessage:
-			c.finish(timeLeft(ctx, closeWait))
-			return false, nil
-		case clean && read != nil:
-			c.watch()
 		}
-		c.used = true
-		return clean, nil
+		c.messages++
+		return l.retain(ctx, c, o) && clean, nil
 	})
+}
+
+// retain reports whether a connection stays in its slot after a successful exchange.
+func (l *link) retain(ctx context.Context, c *outbound, o exchangeOptions) bool {
+	single := l.ConnectionPerMessage || l.serverCloses.Load()
+	switch {
+	case single && o.applicationAck && !c.accepted.isEmpty():
+		c.spend()
+		time.AfterFunc(applicationAckWait, c.close)
+	case single:
+		c.finish(timeLeft(ctx, closeWait))
+		return false
+	case c.oneWay: // the next message waits for the server to close it
+		c.closeWrite()
+	}
+	return true
 }
 
 func isReplyError(err error) bool {
@@ -145,7 +166,11 @@ func (l *link) explain(c *outbound, err error) error {
 	if isReplyError(err) {
 		return connector.Rejected(l.host.Name(), err)
 	}
-	if c.used {
+	timedOut := errors.Is(err, net.ErrClosed) || errors.Is(err, os.ErrDeadlineExceeded)
+	if c.messages == 1 && !timedOut {
+		l.serverCloses.Store(true)
+	}
+	if c.messages > 0 {
 		return fmt.Errorf("%w; if the server closes the connection after each message, set tcp.connection_per_message=true", err)
 	}
 	return err

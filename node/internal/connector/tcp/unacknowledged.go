@@ -21,7 +21,7 @@ func isTarget(c *service.Call) bool {
 // sendAlone sends a message whose success is not acknowledged on a connection of its own. The receiver
 // shows that it has processed the message by closing that connection, so no later one can overtake it.
 func (l *link) sendAlone(ctx context.Context, frame []byte, sent hl7.Message, record *outcomeRecord) error {
-	return record.finish(l.exchangeWith(ctx, frame, exchangeOptions{record: record, unused: true}, func(c *outbound) (bool, error) {
+	return record.finish(l.exchange(ctx, frame, exchangeOptions{record: record, unused: true}, func(c *outbound) (bool, error) {
 		c.closeWrite()
 		_ = c.socket.SetReadDeadline(time.Now().Add(timeLeft(ctx, l.spec.Timeout.Std()/2))) // the next read reports a failure
 		return false, l.awaitClose(c, sent, record)

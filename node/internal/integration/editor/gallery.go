@@ -14,8 +14,8 @@ type object = map[string]any
 // part adds something to a starting model.
 type part func(m *model.Model)
 
-// Gallery returns the starting points of an integration with a name, in a time zone.
-func Gallery(name, zone string) integrations.Gallery {
+// Gallery returns the starting points of an integration with a name, in a time zone. Those that listen get address.
+func Gallery(name, zone, address string) integrations.Gallery {
 	start := func(id string, parts ...part) integrations.Starter {
 		m := model.Model{Version: model.Version, Name: name, Source: model.Source{Zone: zone}, Targets: []model.Target{}, Order: model.OrderListed}
 		for _, add := range parts {
@@ -23,7 +23,7 @@ func Gallery(name, zone string) integrations.Gallery {
 		}
 		return integrations.Starter{ID: id, Model: m, Definitions: usedDefinitions(m, startingDefinitions(name))}
 	}
-	csv := fromFiles("csv", "*.csv")
+	csv, fromHL7 := fromFiles("csv", "*.csv"), fromMLLP(address)
 	return integrations.Gallery{
 		Ops: generate.Ops(),
 		Items: []integrations.Starter{
@@ -120,8 +120,10 @@ func fromMail(m *model.Model) {
 	m.Source.Format, m.Source.Attachments, m.Source.Channel = "csv", "*.csv", object{"transport": "imap"}
 }
 
-func fromHL7(m *model.Model) {
-	m.Source.Format, m.Source.Channel = "hl7", object{"transport": "tcp", "tcp": object{"listen": "127.0.0.1:2575", "framing": "mllp"}}
+func fromMLLP(address string) part {
+	return func(m *model.Model) {
+		m.Source.Format, m.Source.Channel = "hl7", object{"transport": "tcp", "tcp": object{"listen": address, "framing": "mllp"}}
+	}
 }
 
 func step(s model.Step) part { return func(m *model.Model) { m.Steps = append(m.Steps, s) } }

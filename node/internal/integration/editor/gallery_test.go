@@ -10,7 +10,7 @@ import (
 )
 
 func TestNewIntegrationsHaveTheListedOrder(t *testing.T) {
-	for _, starter := range Gallery("new", "UTC").Items {
+	for _, starter := range Gallery("new", "UTC", "127.0.0.1:2575").Items {
 		if code := generate.Generate(starter.Model).Files["src/integration.ts"]; !strings.Contains(code, `order: "listed"`) {
 			t.Errorf("%s: got the code\n%s\nwant the listed order", starter.ID, code)
 		}
@@ -18,7 +18,7 @@ func TestNewIntegrationsHaveTheListedOrder(t *testing.T) {
 }
 
 func TestNewGroupIsIncomplete(t *testing.T) {
-	items := Gallery("new", "UTC").Items
+	items := Gallery("new", "UTC", "127.0.0.1:2575").Items
 	m := clone(items[slices.IndexFunc(items, func(s integrations.Starter) bool { return s.ID == "list-to-mail" })].Model)
 	for _, c := range []struct {
 		by   []string

@@ -11,10 +11,10 @@ import (
 	"signalbox.internal/node/wire/integrations"
 )
 
-// newReceiver returns the connection of a new HL7 target. Its settings suit receivers that close each connection.
+// newReceiver returns the connection of a new HL7 target.
 func newReceiver(name string) integrations.NewDefinition {
 	return integrations.NewDefinition{Kind: "outgoing", Name: name + ".receiver", Spec: object{
-		"type": "tcp", "port": 2575, "tls": object{"mode": "none"}, "tcp": object{"connection_per_message": true, "final_ae": true},
+		"type": "tcp", "port": hl7Port, "tls": object{"mode": "none"},
 	}}
 }
 

@@ -145,7 +145,7 @@ func (e Editor) readingChannel(m model.Model) (*odb.ChannelSpec, error) {
 	if whole["transport"] == "imap" {
 		spec["transport"] = "imap"
 	}
-	for _, name := range []string{"body", "xml", "csv", "imap", "hl7_exact"} {
+	for _, name := range []string{"body", "xml", "csv", "imap"} {
 		if value, set := whole[name]; set {
 			spec[name] = value
 		}

@@ -95,9 +95,6 @@ func generatedSettings(m model.Model) (fixed, defaults map[string]any) {
 		return fixed, defaults // file.max_size limits a blob
 	}
 	addDecodingSettings(fixed, s)
-	if body == "hl7" && relaysHL7(m) {
-		fixed["hl7_exact"] = true
-	}
 	switch {
 	case !hasBlobs(s) || transport == "topic":
 		defaults["max_body"] = "4MiB"

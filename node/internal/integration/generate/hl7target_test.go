@@ -34,9 +34,4 @@ func TestHL7TargetProblems(t *testing.T) {
 			t.Errorf("%s: got %+v; want %s", text, problems, want)
 		}
 	}
-	for settings, want := range map[string]any{"hl7: {}": true, "file: {name: a, format: hl7}": true, "file: {name: a, format: json}, unchanged: true": nil} {
-		if got := ChannelSpec(mustParse(t, target(settings)))["hl7_exact"]; got != want {
-			t.Errorf("%s: hl7_exact is %v, want %v", settings, got, want)
-		}
-	}
 }

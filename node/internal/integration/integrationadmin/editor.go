@@ -15,12 +15,16 @@ import (
 	"signalbox.internal/odb"
 )
 
-func integrationGallery(_ *endpoint.Call, in integrations.IntegrationGalleryInput) (integrations.Gallery, error) {
+func integrationGallery(c *endpoint.Call, in integrations.IntegrationGalleryInput) (integrations.Gallery, error) {
 	name, zone := cmp.Or(odb.CleanName(in.Name), "integration"), cmp.Or(in.Zone, "UTC")
 	if len(name)+len(zone) > 1000 {
 		return integrations.Gallery{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "name or zone is too long")
 	}
-	return editor.Gallery(name, zone), nil
+	snap, err := c.Readable()
+	if err != nil {
+		return integrations.Gallery{}, err
+	}
+	return editor.Gallery(name, zone, editor.FreeAddress(snap)), nil
 }
 
 func (h Handlers) analyzeSample(c *endpoint.Call, in wire.Body[integrations.AnalyzeRequest]) (integrations.Analysis, error) {

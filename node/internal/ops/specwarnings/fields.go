@@ -19,7 +19,7 @@ import (
 // in its stored form, and nil for a deletion.
 func (k Checker) fieldWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
 	spec = odb.PlainSpec(kind, spec)
-	all := slices.Concat(k.kindWarnings(kind, name, spec, after), k.keyPairWarnings(kind, name, spec), mailProviderWarnings(kind, name, spec, after))
+	all := slices.Concat(k.kindWarnings(kind, name, spec, after), k.keyPairWarnings(kind, name, spec))
 	for i := range all {
 		all[i].Kind, all[i].Name = kind, name
 	}
@@ -38,11 +38,11 @@ func (k Checker) kindWarnings(kind, name string, spec json.RawMessage, after con
 			warnAt("/readings/buffer", bufferWarnings(name, spec)...),
 			warnAt("/service", k.markerWarnings(name, spec, after)...),
 			placementWarnings(name, spec),
-			warnAt("/hl7_exact", k.layoutWarnings(name, spec, after)...),
+			gmailDeleteWarnings(name, spec, after),
 			warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...),
 		)
 	case "outgoing":
-		return slices.Concat(warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...), smtpWarnings(name, spec), timeoutWarnings(name, spec))
+		return slices.Concat(warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...), timeoutWarnings(name, spec))
 	case odb.KindVariable:
 		return warnAt("/value", variableWarnings(name, spec)...)
 	case "security":
@@ -206,7 +206,7 @@ func storedJobsAndConnections(snap *odb.Snapshot) (all []string) {
 	if rest := len(all) - most; rest > 1 {
 		all = append(all[:most], fmt.Sprintf("%d more jobs have an ambiguous schedule; signalbox jobs lists them", rest))
 	}
-	return append(all, storedSMTPWarnings(snap)...)
+	return all
 }
 
 func identityWarnings(name string, spec json.RawMessage, after configuration) []string {

@@ -4,53 +4,20 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
-	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/odb"
 )
 
-// The causes of warnings about mail providers.
-const (
-	causeFrequentLogins = "imap_frequent_logins"
-	causeGmailArchives  = "gmail_archives"
-)
+const causeGmailArchives = "gmail_archives"
 
-const minLoginInterval = 5 * time.Minute
-
-// mailProviderWarnings reports settings that do not have their usual effect at Microsoft 365 or Gmail.
-func mailProviderWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
-	switch kind {
-	case "outgoing":
-		return loginRateWarnings(name, spec)
-	case "channel":
-		return gmailDeleteWarnings(name, spec, after)
+// isGmail reports whether a connection's spec is that of IMAP at Gmail.
+func isGmail(spec json.RawMessage) bool {
+	var connection struct{ Type, Host string }
+	if json.Unmarshal(spec, &connection) != nil || connection.Type != "imap" {
+		return false
 	}
-	return nil
-}
-
-// imapConnectionAt returns the spec of an IMAP connection to one of the hosts, or nil.
-func imapConnectionAt(spec json.RawMessage, hosts ...string) *odb.OutgoingSpec {
-	var peek struct{ Type, Host string }
-	if json.Unmarshal(spec, &peek) != nil || peek.Type != "imap" || !slices.Contains(hosts, strings.ToLower(peek.Host)) {
-		return nil
-	}
-	decoded, _ := odb.Decode("outgoing", spec) //nolint:errcheck // an invalid spec gets no warning
-	connection, _ := decoded.(*odb.OutgoingSpec)
-	return connection
-}
-
-// loginRateWarnings reports health checks that log in to Microsoft 365 often enough to be blocked.
-func loginRateWarnings(name string, spec json.RawMessage) []api.FieldWarning {
-	connection := imapConnectionAt(spec, "outlook.office365.com", "outlook.office.com", "imap-mail.outlook.com")
-	if connection == nil || connection.PingEvery == 0 || connection.PingEvery.Std() >= minLoginInterval {
-		return nil
-	}
-	return []api.FieldWarning{{
-		Pointer: "/ping_every", Cause: base.NewCause(causeFrequentLogins),
-		Message: "outgoing " + name + ": the health checks log in so often that Microsoft 365 may block the mailbox; set ping_every=5m",
-	}}
+	return slices.Contains([]string{"imap.gmail.com", "imap.googlemail.com"}, strings.ToLower(connection.Host))
 }
 
 // gmailDeleteWarnings reports a channel that deletes mail at Gmail, which only archives it by default.
@@ -62,7 +29,7 @@ func gmailDeleteWarnings(name string, spec json.RawMessage, after configuration)
 	if json.Unmarshal(spec, &channel) != nil || channel.IMAP.After != "delete" {
 		return nil
 	}
-	if imapConnectionAt(after.connection(channel.Connection), "imap.gmail.com", "imap.googlemail.com") == nil {
+	if !isGmail(after.connection(channel.Connection)) {
 		return nil
 	}
 	return []api.FieldWarning{{

@@ -1,6 +1,7 @@
 package messagelog
 
 import (
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -14,7 +15,7 @@ func (l *Log) Take(e *trace.Exchange) {
 		return
 	}
 	rule := r.forExchange(e)
-	if rule.keep == keepNone {
+	if rule.keep == keepNone && e.Transport != connector.TransportLateAck { // nothing else would show that failure
 		return
 	}
 	outcome, slow := outcomeOf(e), e.Took >= r.slow
@@ -37,7 +38,9 @@ func (l *Log) Take(e *trace.Exchange) {
 	rec.keys, rec.summary.DroppedKeys = keys, droppedKeys
 	rec.redact, rec.correction = rule.redact, e.Correction
 	rec.redactTargets(e.Input)
-	rec.captureContent(e, rule)
+	if rule.keep != keepNone {
+		rec.captureContent(e, rule)
+	}
 	deferrable := outcome == outcomeDone && !important && len(keys)+droppedKeys == 0 && rule.keep == keepSome
 	l.enqueue(rec, deferrable)
 }
@@ -49,6 +52,9 @@ func (r *record) captureContent(e *trace.Exchange, rule *rule) {
 		input, output = false, false
 	}
 	wasRead := e.Service != "" || e.InputType != ""
+	if e.Transport == connector.TransportLateAck {
+		wasRead = e.Input != nil
+	}
 	if input && wasRead && int64(len(e.Input)) <= rule.maxContent {
 		r.input = append([]byte{}, e.Input...)
 	}

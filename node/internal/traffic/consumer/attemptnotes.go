@@ -1,14 +1,11 @@
 package consumer
 
 import (
-	"bytes"
 	"encoding/json"
 	"net/http"
-	"strings"
 
 	"github.com/tidwall/gjson"
 
-	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb/textlimit"
 )
@@ -58,14 +55,4 @@ func (h *sendHistory) excuses(e *service.Error) bool {
 	}
 	h.busyRetries++
 	return h.busyRetries <= maxBusyRetries
-}
-
-// explainLayout adds the remedy if a subscriber or nested service rejects the layout of an HL7 message.
-func explainLayout(e *service.Error, input []byte) *service.Error {
-	if e.Code != service.CodeInvalid || !strings.Contains(e.Message, `"layout"`) || !bytes.Contains(input, []byte(`"er7_`)) {
-		return e
-	}
-	noted := *e
-	noted.Message += "; " + payload.LayoutRemedy
-	return &noted
 }

@@ -334,7 +334,7 @@ func (p *processor) attempt(ctx context.Context, ticket *throttle.Ticket) {
 	}
 	p.outages, p.serviceRan = suspectedOutages(c.TakeOutages(), p.callErr), c.Begun()
 	explained := p.callErr.Explained()
-	located := p.sequence.addLocation(p.sends.explain(explainLayout(explained, c.Input), p.message.Attempt))
+	located := p.sequence.addLocation(p.sends.explain(explained, p.message.Attempt))
 	if exchange != nil && (c.Message.Batch != nil || located != explained) {
 		exchange.Fault.Message = located.Fault().Message
 	}

@@ -12,7 +12,8 @@ import (
 
 // configureListener adapts the runner of a channel that accepts connections. An asynchronous
 // channel gets a second runner: that one listens and stores, and cr consumes what it has stored.
-func (cr *channelRunner) configureListener() {
+// conflict is nil unless another channel has its address.
+func (cr *channelRunner) configureListener(conflict error) {
 	if !cr.channel.S.Listens() {
 		return
 	}
@@ -24,7 +25,7 @@ func (cr *channelRunner) configureListener() {
 		cr.listener, spec.ExpectEvery = l, 0
 	}
 	spec.Attempts, spec.MaxWait, spec.PauseAfter = 1, 0, 0
-	l.listens, l.channel.S = true, &spec
+	l.listens, l.channel.S, l.conflict = true, &spec, conflict
 }
 
 // storeForLater stores a message that the listener of an asynchronous channel has received. It

@@ -96,12 +96,13 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	}
 	channels := odb.Each[*odb.ChannelSpec](snap)
 	m.buffers.Apply(channels)
+	conflicts := addressConflicts(channels, m.cfg.Node)
 	for _, d := range channels {
 		if !d.S.Enabled || d.S.Transport == odb.TransportHTTP && !d.S.Async {
 			continue
 		}
 		from := connections[d.S.Connection]
-		old, version := m.runners[d.Name], versionOf(snap, d, from)
+		old, version := m.runners[d.Name], versionOf(snap, d, from, conflicts[d.ID])
 		if old != nil && old.version == version {
 			next[d.Name] = old
 			continue
@@ -118,7 +119,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		rules.TempDir = m.cfg.TempDir
 		next[d.Name] = newChannelRunner(m, d, version, timeoutsOf(d.S, from.S), rules)
 		next[d.Name].inheritGaps(m.started)
-		next[d.Name].configureListener()
+		next[d.Name].configureListener(conflicts[d.ID])
 		next[d.Name].configurePoller()
 		next[d.Name].holdForPause(checkResumed(snap, d))
 		next[d.Name].applyControl(snap.ChannelControls()[d.ID])

@@ -38,6 +38,7 @@ type channelRunner struct {
 	log      *slog.Logger
 	counters counters
 	listens  bool            // the source is a [connector.Listener]
+	conflict error           // why the listener must not open its port; usually nil
 	listener *channelRunner  // stores the messages that this runner consumes; usually nil
 	pausedBy error           // why the cluster's or an operator's pause holds it; usually nil
 	started  bool            // guarded by the manager's lock
@@ -98,13 +99,14 @@ func newChannelRunner(m *Manager, d odb.Named[*odb.ChannelSpec], version [sha256
 }
 
 // versionOf returns a hash of the definitions of a channel, its connection and the connection's security. The
-// channel restarts when the hash changes, as it also does when the channel is paused, resumed or polled.
-func versionOf(snap *odb.Snapshot, d odb.Named[*odb.ChannelSpec], conn odb.Named[*odb.OutgoingSpec]) [sha256.Size]byte {
+// channel restarts when the hash changes, as it also does when the channel is paused, resumed or polled,
+// and when a conflict over its address starts or ends.
+func versionOf(snap *odb.Snapshot, d odb.Named[*odb.ChannelSpec], conn odb.Named[*odb.OutgoingSpec], conflict error) [sha256.Size]byte {
 	var security odb.Definition
 	if conn.S != nil {
 		security, _ = snap.Get("security", conn.S.Security)
 	}
-	return sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%s\x00%s\x00%v\x00%v", d.ID, d.Spec, conn.Name, conn.Spec, security.Spec, checkResumed(snap, d), snap.ChannelControls()[d.ID]))
+	return sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%s\x00%s\x00%v\x00%v\x00%v", d.ID, d.Spec, conn.Name, conn.Spec, security.Spec, checkResumed(snap, d), snap.ChannelControls()[d.ID], conflict))
 }
 
 // usesTopics reports whether the channel's messages come from the cluster's topics.
@@ -236,6 +238,9 @@ func (cr *channelRunner) open(ctx context.Context, r role) (source connector.Sou
 func (cr *channelRunner) receive(ctx context.Context, sub connector.Subscription) (connector.Source, func(), error) {
 	if cr.pausedBy != nil {
 		return nil, nil, cr.pausedBy
+	}
+	if cr.conflict != nil {
+		return nil, nil, cr.conflict
 	}
 	if !cr.usesTopics() {
 		return cr.m.cfg.Connections.Receive(ctx, sub)

@@ -58,7 +58,9 @@ type Sender struct {
 	// InvokerAt returns an invoker that runs a service from the package with the given hash. The caller
 	// must call release afterwards.
 	InvokerAt func(ctx context.Context, service, hash string) (invoker Invoker, release func(), err error)
-	Snapshot  func() *odb.Snapshot
+	// InvokerWith returns an invoker for the services of a registry.
+	InvokerWith func(*service.Registry) *service.Invoker
+	Snapshot    func() *odb.Snapshot
 }
 
 // resend is a message that is ready to be resent.
@@ -95,7 +97,9 @@ func (f *Manager) usesPGP(t *messagelog.Entry) bool {
 // called.
 func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out *api.Resent) error {
 	invoker := s.Invoker
-	if originalVersion && r.Version != "" {
+	if r.Transport == connector.TransportLateAck {
+		invoker = hl7Resender{connection: r.Source, with: s.InvokerWith}
+	} else if originalVersion && r.Version != "" {
 		before, release, err := s.InvokerAt(ctx, r.Service, r.Version)
 		if err != nil {
 			return err

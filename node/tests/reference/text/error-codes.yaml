@@ -31,9 +31,6 @@
     - code: invalid_body
       status: [400]
       meaning: The request body is truncated or is not valid for its content type, or a service read a damaged mail attachment.
-    - code: layout_undeclared
-      status: [500]
-      meaning: The channel has `hl7_exact`, but the input type of its service lacks the optional string `layout`. Add it.
     - code: invalid_frame
       status: [400]
       meaning: A TCP channel received an incomplete frame, or bytes outside a frame. Check that both sides use the same framing.

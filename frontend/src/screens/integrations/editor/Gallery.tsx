@@ -80,7 +80,7 @@ function NameDialog({ cluster, job, onStart, onClose }: { cluster: string; job: 
   const name = typed ?? freeName(job === 'blank' ? 'integration' : job, isUsed)
   const error = isUsed(name) ? t('guide.error.nameInUse', { name }) : !/^[A-Za-z][\w.-]{0,59}$/.test(name) && t('guide.error.name')
   const start = useMutation({
-    mutationFn: () => queries.query(galleryQuery(cluster, name)),
+    mutationFn: () => queries.query({ ...galleryQuery(cluster, name), staleTime: 0 }), // its port must still be free
     onSuccess: ({ items }) => {
       const starter = items.find((one) => one.id === job)
       // A connection that remains from a deleted integration of this name is selected as an existing one.

@@ -28,7 +28,7 @@ type Spec = Record<string, unknown>
 
 /** Settings that are generated, or that have their own control. */
 const hidden = new Set([
-  'transport', 'service', 'connection', 'security', 'zone', 'body', 'track', 'csv', 'xml', 'soap', 'zato', 'hl7_exact', 'multipart', 'params',
+  'transport', 'service', 'connection', 'security', 'zone', 'body', 'track', 'csv', 'xml', 'soap', 'zato', 'multipart', 'params',
   'sql.local_times',
   ...['batch', 'bad_records', 'entries', 'record', 'sheet', 'columns', 'charset', 'parallel', 'min_records', 'byte_positions', 'record_length', 'subfolders'].map((name) => `file.${name}`),
 ])

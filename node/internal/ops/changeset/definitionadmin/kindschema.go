@@ -10,16 +10,12 @@ import (
 // presets has, for each kind and field that the app presets, a spec that uses the field.
 var presets = map[string]map[string]string{
 	"outgoing": {
-		"smtp.confirm_timeout": `{"type":"smtp","smtp":{"confirm_timeout":"10m"}}`,
-
 		"extend_timeout": `{"extend_timeout":true}`,
-		"tcp.final_ae":   `{"type":"tcp","tcp":{"final_ae":true}}`,
 		"wait_throttled": `{"wait_throttled":true}`, "modbus.response_timeout": `{"type":"modbus","modbus":{"response_timeout":"1s"}}`,
 	},
 	"channel": {
 		"readings.buffer": `{"transport":"modbus","readings":{"buffer":"disk"}}`,
 		"mqtt.readings":   `{"transport":"mqtt","readings":{"buffer":"disk"}}`,
-		"hl7_exact":       `{"body":"hl7","hl7_exact":true}`,
 		"mcp":             `{"body":"mcp"}`,
 	},
 }

@@ -127,6 +127,14 @@ export function selectAttachments(run: RunInfo, mail: Mail, pattern: string): Bl
   return selected.map(({ blob, name }) => ({ ...blob, name }));
 }
 
+/** Only a relay needs the layout of an HL7 message. In other integrations, it would count as a field. */
+function withoutLayout(input: Data): Data {
+  if (typeof input?.layout !== "string") return input;
+  const fields = { ...input };
+  delete fields.layout;
+  return fields;
+}
+
 /** Reads the input: a blob, text, or what the channel has parsed. It fails if the input contradicts `notations` or `parts`. */
 export function message(
   { base64 = false, minRecords = 0, only, onlyFiles, ...options }: MessageOptions & Selection = {},
@@ -158,7 +166,7 @@ export function message(
       yield { records: [input], ids: run.records.identifyInput() };
     } else {
       if (!run.preview) run.records.checkInput();
-      const all = select(run, input, options);
+      const all = select(run, format === "hl7" && !options.exactHl7 ? withoutLayout(input) : input, options);
       if (all.length > 1) checkNotation(run, { format: "json", records: options.records }, "");
       for (let i = 0; i < all.length; i += batchSize) {
         const records = asObjects(all.slice(i, i + batchSize), format);

@@ -19,7 +19,7 @@ export type Hl7Segment = { [name: string]: Hl7Fields | undefined };
 /** An HL7 v2 message. */
 export interface Hl7Message {
   segments: Hl7Segment[];
-  /** Opaque: how the message was written, from `hl7_exact` or `exact`. Without it, the message is sent in the standard form. */
+  /** Opaque: how the message was written, from a channel or from `exact`. Without it, the message is sent in the standard form. */
   layout?: string;
 }
 
