@@ -135,7 +135,11 @@ func (c *converter) imapChannel(j *job) {
 	j.o.attrs["service"] = j.text("scheduler_service")
 	c.source(j, "imap")
 	j.set("imap.after", "flag")
-	j.set("imap.flag", `\Seen`) // Zato marks processed mail as read, and another flag would process it again
+	if stored := c.current[j.o.typ.kind+"/"+j.as]; stored == nil {
+		j.set("imap.flag", `\Seen`) // Zato marks processed mail as read, and another flag would process it again
+	} else if earlier := gjson.GetBytes(stored, "imap.flag"); earlier.Exists() {
+		j.set("imap.flag", earlier.Value())
+	}
 	j.pollInterval("imap.every", "scheduler_run_every", "scheduler_run_unit")
 	input := map[string]string{"": "message", "message": "message", "each_attachment": "attachments"}[j.text("scheduler_invoke_with")]
 	switch {
