@@ -64,7 +64,9 @@ func TestGoAPI(t *testing.T) {
 			}
 		}
 		for _, change := range incompatibleChanges(t, current, baseline, flatten(packages)) {
-			t.Errorf("incompatible with %s: %s", release, change)
+			if !isDeliberateRemoval(change) {
+				t.Errorf("incompatible with %s: %s", release, change)
+			}
 		}
 	}
 }

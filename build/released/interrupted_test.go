@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/todo"
 )
 
 // interruptedFolder is a release's fixture of a node that was killed during the runs of two jobs. It also has
@@ -41,7 +42,7 @@ func TestInterruptedWork(t *testing.T) {
 				return
 			}
 			checkIntegrationJob(t, n, p, v)
-			checkServiceJob(t, n, p)
+			checkServiceJob(t, n)
 		})
 	}
 }
@@ -107,9 +108,9 @@ func checkIntegrationJob(t *testing.T, n *nodetest.Node, p *partner, v variant) 
 	}
 }
 
-// checkServiceJob expects one more attempt at the run of nightly, whose request had no response.
-func checkServiceJob(t *testing.T, n *nodetest.Node, p *partner) {
+// checkServiceJob expects the run of nightly, whose request had no response, to wait for an operator.
+func checkServiceJob(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	awaitJobRun(t, n, "nightly", "done")
-	p.expect(t, "/nightly ", `{"no":"P1"}`)
+	awaitJobRun(t, n, "nightly", "unknown")
+	awaitTodo(t, n, todo.KindJobRun, "nightly")
 }

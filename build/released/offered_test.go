@@ -231,9 +231,8 @@ func (c *comparison) schema(name string, was, is object) {
 	c.required(name, requiredByDefault(was), slices.Concat(requiredByDefault(is), requiredWithReleasedValues(was, is)))
 	for field, s := range at(was, "properties") {
 		now, there := at(is, "properties")[field]
-		if !there {
+		if !there && !slices.Contains(deliberateRemovals, field) {
 			c.fault("%s: the field %s is gone", name, field)
-			continue
 		}
 		if at(s) != nil && at(now) != nil { // else it may be anything
 			c.schema(name+"."+field, at(s), at(now))

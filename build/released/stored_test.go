@@ -226,23 +226,39 @@ func checkSettings(t *testing.T, n *nodetest.Node) {
 	}
 }
 
-// checkDefinitions compares today's export with the released one.
+// checkDefinitions waits until today's export has the [expectedDefinitions].
 func checkDefinitions(t *testing.T, n *nodetest.Node, release string) {
 	t.Helper()
-	export, err := n.API.Export(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	current := definitions(t, export)
-	for key, want := range definitions(t, readFile(t, release, "export.yaml")) {
-		got := current[key]
-		if (key == partnerKey || key == generatorKey) && n.Partner != "" {
-			want["url"] = n.Partner // the demo listens on a new port after each start
+	expected := expectedDefinitions(t, n, release)
+	testkit.Succeeds(t, func() error {
+		export, err := n.API.Export(t.Context())
+		if err != nil {
+			return err
 		}
-		if !reflect.DeepEqual(got, want) {
-			t.Errorf("%s is %v, want %v", key, got, want)
+		var differences []error
+		current := definitions(t, export)
+		for key, want := range expected {
+			if got := current[key]; !reflect.DeepEqual(got, want) {
+				differences = append(differences, fmt.Errorf("%s is %v, want %v", key, got, want))
+			}
 		}
+		return errors.Join(differences...)
+	})
+}
+
+// expectedDefinitions returns the released export with the changes that today's node makes to it.
+func expectedDefinitions(t *testing.T, n *nodetest.Node, release string) map[string]object {
+	t.Helper()
+	specs := definitions(t, readFile(t, release, "export.yaml"))
+	changes := map[string]object{}
+	if n.Partner != "" { // the demo listens on a new port after each start
+		changes[partnerKey] = object{"url": n.Partner}
+		changes[generatorKey] = object{"url": n.Partner}
 	}
+	for key, spec := range specs {
+		mergeInto(spec, changes[key])
+	}
+	return specs
 }
 
 // definitions returns the specs of an export by kind/name.

@@ -2,8 +2,23 @@ package released_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
+
+// deliberateRemovals are the fields of definitions and the Go names that were removed on purpose. The
+// comparisons accept their absence, and no other change to them.
+var deliberateRemovals = []string{
+	"hl7_exact", "odb.ChannelSpec.HL7Exact", // HL7 messages are always exact
+	"extend_timeout", "odb.OutgoingSpec.ExtendTimeout", // a timeout always limits the time without progress
+	"odb/timetable.CronWarning", // an ambiguous schedule is rejected
+}
+
+// isDeliberateRemoval reports whether a result of [incompatibleChanges] is one of [deliberateRemovals].
+func isDeliberateRemoval(change string) bool {
+	name, removed := strings.CutSuffix(change, ": removed")
+	return removed && slices.Contains(deliberateRemovals, name)
+}
 
 // requiredWithReleasedValues returns the fields that only a new value of another field makes optional, as body=mcp
 // does for a channel's service. Every definition that the release knows still has them.
