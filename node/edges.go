@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/reconcile"
@@ -36,6 +37,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	n.samples = n.newSamples()
 	n.rehearsals = n.newRehearsals()
 	n.limits = limits.New()
+	n.adoption = n.newAdoption()
 	n.balancer, err = n.newBalancer()
 	if err != nil {
 		return err
@@ -70,6 +72,9 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 		Pause:     pause.Store{Cursors: n.durable}.Read,
 		Controls:  pause.Store{Cursors: n.durable}.ReadControls,
 		Prime:     func(ctx context.Context, snap *odb.Snapshot) { n.secretSync.Prepare(ctx, snap) },
+
+		Migrated:        n.adoption.IsMigrated,
+		BeforeMigration: adoption.BeforeMigration,
 	})
 	if err != nil {
 		return err

@@ -57,6 +57,7 @@ import (
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/storage/feature"
@@ -168,6 +169,7 @@ type Node struct {
 	identities *feature.Watch // whether all members identify requests in the same way
 
 	safeDefaults *feature.Watch // whether the upgrade is complete
+	adoption     *adoption.Manager
 
 	writeLogs *feature.Watch // whether all members log the keys that integrations write
 	intake    *consumer.Manager

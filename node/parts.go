@@ -60,6 +60,7 @@ func (n *Node) parts() []any {
 		n.identities,
 		n.safeDefaults,
 		n.writeLogs,
+		n.adoption,
 		// What follows the configuration: masking, the rules for messages, then what is referred to before what refers to it.
 		n.secrets,
 		n.messages,

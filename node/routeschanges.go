@@ -82,6 +82,7 @@ func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
 		Sealer:   n.sealer,
 		Origins:  n.durable,
 		Events:   n.events,
+		Adoption: n.adoption,
 		Admit:    n.store.Admit,
 		Changed:  n.changed,
 		Problems: n.rec.Problems,

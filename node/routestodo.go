@@ -31,6 +31,7 @@ func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers)
 		JobStates:     n.store.JobStates,
 		JobRuns:       n.store.ListRuns,
 		Backups:       n.backups.List,
+		Settings:      n.adoption.Undecided,
 		JoinRequests:  n.store.ListJoinRequests,
 	}}
 }

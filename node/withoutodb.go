@@ -152,6 +152,7 @@ func (n *Node) beforeFirstRead(ctx context.Context) error {
 	if err := stored.Seal(ctx); err != nil {
 		return fmt.Errorf("encrypt the plaintext credentials in the ODB: %w", err)
 	}
+	_ = n.adoption.Migrate(ctx) // its worker retries and logs a failure
 	return nil
 }
 

@@ -16,6 +16,8 @@ type Snapshot struct {
 	specs    []Spec
 	pause    *Pause
 	controls map[string]ChannelControl
+
+	unmigrated bool
 }
 
 // NewSnapshot makes a snapshot of defs, which it takes over. Each spec is

@@ -33,7 +33,7 @@ func (w *yamlWriter) document(d Definition) error {
 	w.WriteString("kind: " + yamlLine(d.Kind) + "\n")
 	w.WriteString("name: " + yamlLine(d.Name) + "\n")
 	w.WriteString("spec:")
-	dec := json.NewDecoder(bytes.NewReader(BoundSpec(d.Spec)))
+	dec := json.NewDecoder(bytes.NewReader(BoundSpec(withoutRetired(d.Kind, d.Spec))))
 	dec.UseNumber()
 	if err := w.value(dec, 2); err != nil {
 		return fmt.Errorf("read spec: %w", err)

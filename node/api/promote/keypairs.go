@@ -63,7 +63,7 @@ func (s Secrets) Mismatches(kind, name string, stored json.RawMessage) (all []Mi
 // are already stored, and keys in files or environment variables, which can differ between nodes and
 // can be replaced afterward.
 func (s Secrets) NewMismatches(current *odb.Snapshot, changes []odb.Change) (all []Mismatch) {
-	for _, c := range slices.Concat(changes, variableUsers(current, changes)) {
+	for _, c := range slices.Concat(changes, VariableUsers(current, changes)) {
 		for _, m := range s.Mismatches(c.Kind, cmp.Or(c.NewName, c.Name), c.Spec) {
 			if m.ref == "" && (c.Op == odb.Create || !s.isStored(current, c.Name, m)) {
 				all = append(all, m)
@@ -80,8 +80,8 @@ func (s Secrets) isStored(current *odb.Snapshot, name string, m Mismatch) bool {
 	return slices.Contains(s.Mismatches(m.Kind, name, before.Spec), m)
 }
 
-// variableUsers returns the updates that the ODB adds to changes of variables.
-func variableUsers(current *odb.Snapshot, changes []odb.Change) []odb.Change {
+// VariableUsers returns the updates that the ODB adds to changes of variables.
+func VariableUsers(current *odb.Snapshot, changes []odb.Change) []odb.Change {
 	var variables []odb.Document
 	changed := map[string]bool{}
 	for _, c := range changes {

@@ -15,6 +15,6 @@ type app struct{ *command.App }
 func Commands(shared *command.App) []*cobra.Command {
 	a := &app{shared}
 	return []*cobra.Command{
-		newKinds(a), newList(a), newGet(a), newReferences(a), newSet(a), newDelete(a), newRename(a), newPlan(a), newApply(a), newExport(a), newHistory(a), newDiff(a), newDrift(a), newRevert(a), newRollback(a), newImport(a), newWSDL(a), newOpenAPI(a), newGenerate(a),
+		newKinds(a), newList(a), newGet(a), newReferences(a), newSet(a), newDelete(a), newRename(a), newReview(a), newPlan(a), newApply(a), newExport(a), newHistory(a), newDiff(a), newDrift(a), newRevert(a), newRollback(a), newImport(a), newWSDL(a), newOpenAPI(a), newGenerate(a),
 	}
 }

@@ -119,6 +119,10 @@ func describeItem(item todo.TodoItem) string {
 		return screen.Plural(item.Count, "job run") + " with an unknown outcome"
 	case todo.KindRemoval:
 		return "removal of " + screen.Plural(item.Count, "row")
+	case todo.KindSetting:
+		if s := item.Setting; s != nil {
+			return fmt.Sprintf("the %s's setting %s", s.Kind, s.Field)
+		}
 	case todo.KindPaused:
 		nouns := map[string]string{todo.PausedRuns: "run", todo.PausedJob: "job", todo.PausedBackup: "backup schedule"}
 		return screen.Plural(item.Count, "paused "+cmp.Or(nouns[item.Reason], "item"))

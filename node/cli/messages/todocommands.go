@@ -90,6 +90,8 @@ func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covere
 		choices = removalChoices(item, withContent)
 	case item.Position != nil:
 		choices = positionChoices(item)
+	case item.Setting != nil:
+		choices = settingChoices(item)
 	case item.Input != nil:
 		choices = changedInputChoices(item)
 	case item.Kind == todo.KindPaused:

@@ -139,6 +139,28 @@ var RenameDefinition = wire.Op[RenameDefinitionInput, api.Written]{
 	Summary: "Rename a definition. References to it are updated in the same revision.",
 }
 
+// ReviewSettingInput is the input of [ReviewSetting].
+type ReviewSettingInput struct {
+	Kind string          `path:"kind"`
+	Name string          `path:"name"`
+	Body SettingDecision `body:"json"`
+}
+
+// SettingDecision decides the setting of a definition that the to-do list has.
+type SettingDecision struct {
+	Adopt bool `json:"adopt" jsonschema:"true: store the safe value; false: keep the pinned value"`
+}
+
+// ReviewSetting is POST /definitions/{kind}/{name}/review.
+var ReviewSetting = wire.Op[ReviewSettingInput, api.Written]{
+	ID:      "reviewSetting",
+	Method:  http.MethodPost,
+	Path:    "/definitions/{kind}/{name}/review",
+	Role:    odb.Developer,
+	Effect:  wire.Mutating,
+	Summary: "Decide a definition's setting in the to-do list: adopt the safe value, or keep the pinned one. The response is 409 if it is already decided.",
+}
+
 // ListReferences is GET /definitions/{kind}/{name}/references.
 var ListReferences = wire.Op[Key, api.List[api.Reference]]{
 	ID:      "listReferences",

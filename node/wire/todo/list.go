@@ -22,6 +22,7 @@ const (
 	KindChangedInput    = "changed_input"    // an integration's input lacks expected fields
 	KindFailedMessages  = "failed_messages"  // unresolved messages with one cause
 	KindRemoval         = "removal"          // a run would remove many rows of a mirrored table
+	KindSetting         = "setting"          // a definition with a pinned value, or one that breaks a rule
 	KindPaused          = "paused"           // a pause that no operator has chosen
 	KindJoinRequest     = "join_request"     // a host that asks to become a node
 )
@@ -37,6 +38,7 @@ const (
 	ActionResend  = "resend"  // resend the messages, or discard them
 	ActionFix     = "fix"     // deploy corrected code, then resend the messages or migrate the runs
 	ActionConfirm = "confirm" // confirm the removal, or decline it
+	ActionReview  = "review"  // adopt the safe value, keep the pinned one, or edit the definition
 	ActionResume  = "resume"  // end the pause
 )
 
@@ -61,6 +63,7 @@ const (
 	SourceJobs         = "jobs"
 	SourceMessages     = "messages"
 	SourceIntegrations = "integrations"
+	SourceSettings     = "settings"
 	SourcePauses       = "pauses"
 	SourceJoinRequests = "join_requests"
 )
@@ -80,7 +83,7 @@ type TodoList struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 
 // TodoGap says why items may be missing.
 type TodoGap struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
-	Source string   `json:"source" jsonschema:"workflows, outcomes, jobs, messages, integrations, pauses or join_requests"`
+	Source string   `json:"source" jsonschema:"workflows, outcomes, jobs, messages, integrations, settings, pauses or join_requests"`
 	Nodes  []string `json:"nodes,omitempty" jsonschema:"the nodes that did not respond"`
 	Detail string   `json:"detail"`
 }
@@ -88,14 +91,14 @@ type TodoGap struct { //nolint:revive // TypeScript and OpenAPI have one namespa
 // TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due.
 type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID      string    `json:"id" jsonschema:"the same in every list that has the item"`
-	Kind    string    `json:"kind" jsonschema:"approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others"`
+	Kind    string    `json:"kind" jsonschema:"approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, setting, paused or join_request; later releases add others"`
 	Subject string    `json:"subject" jsonschema:"name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node"`
 	Count   int64     `json:"count"`
 	Since   time.Time `json:"since,omitzero" jsonschema:"when the oldest began to wait; absent if that is unknown"`
 	Due     time.Time `json:"due,omitzero" jsonschema:"the earliest time at which one expires without a decision"`
-	Action  string    `json:"action" jsonschema:"approve, settle, retry, rerun, correct, edit, resend, fix, confirm or resume; later releases add others"`
+	Action  string    `json:"action" jsonschema:"approve, settle, retry, rerun, correct, edit, resend, fix, confirm, review or resume; later releases add others"`
 	Role    odb.Role  `json:"role" jsonschema:"the minimum role for the action"`
-	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; paused: cluster, runs, job or backup; failed_messages: orphaned if their channel was deleted, or queue_stopped if their target's queue waits for them"`
+	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, job or backup; failed_messages: orphaned if their channel was deleted, or queue_stopped if their target's queue waits for them"`
 	Step    string    `json:"step,omitempty" jsonschema:"parked_run: the step; approval: the awaited signals"`
 
 	Detail     string      `json:"detail,omitempty" jsonschema:"the error or the reason, in English"`
@@ -118,7 +121,18 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	Input    *TodoInput        `json:"input,omitempty" jsonschema:"only for changed_input"`
 	Join     *TodoJoin         `json:"join,omitempty" jsonschema:"only for join_request"`
 
+	Setting *TodoSetting `json:"setting,omitempty" jsonschema:"only for setting"`
+
 	Removal *integrations.Removal `json:"removal,omitempty" jsonschema:"only for removal, whose count is the number of absent rows"`
+}
+
+// TodoSetting is a field of the definition that is the item's subject.
+type TodoSetting struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
+	Kind      string `json:"kind" jsonschema:"of the definition"`
+	Field     string `json:"field"`
+	Pinned    bool   `json:"pinned,omitempty" jsonschema:"the value may be kept; otherwise, the definition breaks a rule"`
+	Adoptable bool   `json:"adoptable,omitempty" jsonschema:"the safe value is known; otherwise, edit the definition"`
+	Other     string `json:"other,omitempty" jsonschema:"address_in_use: the channel that has the address"`
 }
 
 // TodoRun is a run of the item's workflow.

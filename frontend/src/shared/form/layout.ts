@@ -46,13 +46,20 @@ export const isAdvanced = ({ field, inner }: Placed): boolean => field.advanced 
 /** The visible fields of an object. `outer` has the enclosing objects, the nearest first. */
 export function visibleFields(form: Form, level: Level, outer: readonly Level[] = []): Placed[] {
   const scope = [level, ...outer]
-  return level.fields.flatMap((field) => {
+  return level.fields.flatMap((declared) => {
+    const field = withDefaultFor(declared, getAt(form.spec, level.at))
     const at = [...level.at, field.name]
     if (!applies(field, level.fields, getAt(form.spec, level.at))) return []
     const unusedWith = excludedBy(field, scope, form.spec)
     if (unusedWith && isEmpty(getAt(form.spec, at)) && isEmpty(getAt(form.stored, at)) && !hasFault(form, at)) return []
     return [{ field, at, scope: scope.map((one) => one.fields), chooser: level.fields.find((one) => one.name === field.when?.field), ...(unusedWith && { unusedWith }), ...(field.fields && { inner: visibleFields(form, { fields: field.fields, at }, scope) }) }]
   })
+}
+
+/** The field with the default that it has in an object. */
+function withDefaultFor(field: Field, object: unknown): Field {
+  const { defaultIf } = field
+  return defaultIf?.in.includes(String(getAt(object, [defaultIf.field]))) ? { ...field, default: defaultIf.default } : field
 }
 
 function excludedBy({ show }: Field, scope: readonly Level[], spec: unknown): Placed['unusedWith'] {

@@ -19,6 +19,8 @@ export interface Field {
   helpLanguage?: string
   type: FieldType
   default?: unknown
+  /** Another default for some values of a sibling. */
+  defaultIf?: { field: string; in: string[]; default: unknown }
   example?: string
   options?: string[]
   /** The labels of the options, by value. */
@@ -98,6 +100,7 @@ function fieldOf(name: string, schema: Schema, required = false): Field {
   }
   put('help', text(schema.description))
   put('default', schema.default)
+  put('defaultIf', schema['x-default-if'] as Field['defaultIf'])
   put('example', exampleOf(schema))
   put('options', Array.isArray(schema.enum) ? schema.enum.map(String) : undefined)
   put('ref', text(schema['x-ref']))

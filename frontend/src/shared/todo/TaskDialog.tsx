@@ -12,6 +12,7 @@ import { DecideJobRun } from './DecideJobRun'
 import { DecidePosition } from './DecidePosition'
 import { DecideRemoval } from './DecideRemoval'
 import { ResumeJob } from './ResumeJob'
+import { ReviewSetting } from './ReviewSetting'
 import type { Task } from './task'
 
 export function TaskDialog({ task, onClose }: { task: Task; onClose: () => void }): ReactNode {
@@ -24,6 +25,7 @@ export function TaskDialog({ task, onClose }: { task: Task; onClose: () => void 
   if (task.type === 'removal') return <DecideRemoval {...task} onClose={onClose} />
   if (task.type === 'jobRun') return <DecideJobRun {...task} onClose={onClose} />
   if (task.type === 'position') return <DecidePosition {...task} onClose={onClose} />
+  if (task.type === 'setting') return <ReviewSetting {...task} onClose={onClose} />
   if ('name' in task) return task.type === 'job' ? <ResumeJob {...task} onClose={onClose} /> : <ResumeSchedule {...task} onClose={onClose} />
   return task.type === 'resend' ? <ResendDialog cluster={cluster} {...task.selection} onClose={onClose} /> : <Discard cluster={cluster} {...task.selection} onClose={onClose} />
 }

@@ -67,6 +67,10 @@ func (w *Writer) commitJournaled(c *endpoint.Call, reason string, changes []odb.
 	if err := w.checkTools(c, changes); err != nil {
 		return odb.Revision{}, err
 	}
+	changes, err := w.Adoption.Storable(c.Context(), changes)
+	if err != nil {
+		return odb.Revision{}, err
+	}
 	rev, err := w.store(c, odb.ChangeSet{Actor: c.Actor(), Reason: reason, Changes: changes}, write)
 	if odb.KindOf(err) == odb.Conflict {
 		p := c.Server.Problem(err)

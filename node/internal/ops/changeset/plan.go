@@ -28,6 +28,10 @@ func (w *Writer) CheckSupport(c *endpoint.Call, changes []odb.Change) error {
 	if err := w.MayChangeProtected(c, changes); err != nil {
 		return err
 	}
+	changes, err := w.Adoption.Storable(c.Context(), changes)
+	if err != nil {
+		return err
+	}
 	return w.Admit(c.Context(), changes)
 }
 
@@ -40,8 +44,8 @@ func CheckPlanned(snap *odb.Snapshot, revision int64) error {
 		"the ODB is at revision %d, but the plan was created at revision %d: the configuration has changed; plan again", snap.Revision(), revision)
 }
 
-// ParseFiles returns the documents of each file, or the validation errors of all files. packages is
-// the number of packages in the same request.
+// ParseFiles returns the documents of each file with the pinned settings that they omit, or the
+// validation errors of all files. packages is the number of packages in the same request.
 func (w *Writer) ParseFiles(c *endpoint.Call, files []api.Document, packages int) (byFile [][]odb.Document, err error) {
 	if len(files) > maxFiles {
 		return nil, endpoint.Reject(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
@@ -75,7 +79,10 @@ func (w *Writer) ParseFiles(c *endpoint.Call, files []api.Document, packages int
 	if err := faults.Err("plan", ""); err != nil {
 		return nil, err
 	}
-	return byFile, mayPlan(c, docs)
+	if err := mayPlan(c, docs); err != nil {
+		return nil, err
+	}
+	return byFile, w.retainPins(c, byFile)
 }
 
 // PlanFiles plans files without packages.
@@ -98,7 +105,7 @@ func (w *Writer) planDocuments(c *endpoint.Call, snap *odb.Snapshot, docs []odb.
 	if err != nil {
 		return nil, err
 	}
-	return planned, cmp.Or(specwarnings.CheckWSDLs(planned), w.Warnings.CheckKeyPairs(snap, odb.Changes(planned)))
+	return planned, cmp.Or(specwarnings.CheckWSDLs(planned), w.Warnings.CheckKeyPairs(snap, odb.Changes(planned)), w.CheckRules(c, snap, odb.Changes(planned)))
 }
 
 // Plan is a plan in which a project replaces the definitions of the same names.

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/specwarnings"
+	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/odb"
@@ -17,10 +18,11 @@ import (
 
 // Writer plans and commits changes on behalf of the callers of admin operations. It has no state.
 type Writer struct {
-	Env     *endpoint.Env
-	Sealer  Sealer
-	Origins OriginStore
-	Events  *events.Feed
+	Env      *endpoint.Env
+	Sealer   Sealer
+	Origins  OriginStore
+	Events   *events.Feed
+	Adoption *adoption.Manager
 	// Admit rejects changes that a member of the cluster does not support, so that a plan fails as
 	// applying it would.
 	Admit func(ctx context.Context, changes []odb.Change) error

@@ -69,6 +69,9 @@ func (r *journalRecord) decode(data []byte) error {
 	if err == nil && r.Format != journalFormat {
 		err = errors.New("a newer release wrote it; upgrade this node")
 	}
+	for _, origin := range r.Set {
+		odb.DropFormerValues(origin.Kind, origin.Fields)
+	}
 	return err
 }
 

@@ -34,7 +34,7 @@ func (m *Manager) Discard(c *endpoint.Call, in promotions.DiscardRequest) (api.M
 		if len(changes) == 0 {
 			return merge.Result{}, now, nil
 		}
-		promoted, err := promotedState(c, journal, origins, changes[0])
+		promoted, err := m.promotedState(c, journal, origins, changes[0])
 		if err != nil {
 			return merge.Result{}, nil, err
 		}
@@ -47,7 +47,7 @@ func driftOf(snap *odb.Snapshot, origins merge.Origins, id string) []api.DriftIt
 }
 
 // promotedState returns a revision in which an item had no drift. Origins abbreviate long values, so they do not suffice.
-func promotedState(c *endpoint.Call, journal project.Journal, origins merge.Origins, item api.DriftItem) (*odb.Snapshot, error) {
+func (m *Manager) promotedState(c *endpoint.Call, journal project.Journal, origins merge.Origins, item api.DriftItem) (*odb.Snapshot, error) {
 	differs := func(other api.DriftItem) bool { // it has another ID if it was deleted and created again
 		return other.TargetID == item.TargetID || other.Kind == item.Kind && other.Name == item.Name
 	}
@@ -61,7 +61,7 @@ func promotedState(c *endpoint.Call, journal project.Journal, origins merge.Orig
 			return nil, err
 		}
 		if !slices.ContainsFunc(merge.Drift(snap, origins).Items, differs) {
-			return snap, nil
+			return m.Changes.Restorable(c, revision, false)
 		}
 	}
 	return nil, endpoint.Reject(http.StatusGone, api.CodeNotFound, "this cluster does not store the promoted version; promote it again and choose the source's version")

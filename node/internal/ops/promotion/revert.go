@@ -25,11 +25,11 @@ func (m *Manager) Revert(c *endpoint.Call, in api.RevertRequest) (api.Merge, err
 	if in.Revision < 1 {
 		return api.Merge{}, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("revert", "")
 	}
-	after, err := c.Env.At(c.Context(), in.Revision)
+	after, err := m.Changes.Restorable(c, in.Revision, false)
 	if err != nil {
 		return api.Merge{}, err
 	}
-	before, err := c.Env.At(c.Context(), in.Revision-1)
+	before, err := m.Changes.Restorable(c, in.Revision-1, !in.DryRun)
 	if err != nil {
 		return api.Merge{}, err
 	}

@@ -31,6 +31,11 @@ func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.J
 	if err := cmp.Or(deployment.MayCommit(c, changes), m.Changes.CheckSupport(c, changes), specwarnings.CheckWSDLs(resolved.Planned), odb.CheckGrowth(snap, changes)); err != nil {
 		return out, resolved, err
 	}
+	if !reverts {
+		if err := m.Changes.CheckRules(c, snap, changes); err != nil {
+			return out, resolved, err
+		}
+	}
 	result.Errors = append(result.Errors, resolved.Errors...)
 	if reverts {
 		result.Risks = append(result.Risks, m.Changes.Secrets(c).Restored(snap, resolved.Planned)...)

@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/wire/integrations"
 	todowire "signalbox.internal/node/wire/todo"
@@ -55,6 +56,7 @@ type Sources struct {
 	JobStates    func(context.Context) ([]odb.JobState, error)
 	JobRuns      func(context.Context, odb.RunQuery) ([]odb.Run, error)
 	Backups      func(context.Context) ([]api.BackupSchedule, error)
+	Settings     func(context.Context, *odb.Snapshot) ([]adoption.Setting, error)
 	JoinRequests func(context.Context) ([]odb.JoinRequest, error)
 }
 
@@ -95,6 +97,7 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	read(todowire.SourcePauses, l.addPositionResets)
 	read(todowire.SourceIntegrations, l.addIntegrations)
 	read(todowire.SourceIntegrations, l.addRemovals)
+	read(todowire.SourceSettings, l.addSettings)
 	read(todowire.SourcePauses, l.addPauses)
 	if role.Includes(odb.Admin) {
 		read(todowire.SourceJoinRequests, l.addJoinRequests)

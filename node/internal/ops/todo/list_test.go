@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrations"
@@ -59,6 +60,7 @@ func emptySources(t *testing.T, err error) Sources {
 		ClusterPause:  func() *api.ClusterPause { return nil },
 		JobStates:     constant([]odb.JobState{}, err),
 		JobRuns:       func(context.Context, odb.RunQuery) ([]odb.Run, error) { return nil, err },
+		Settings:      func(context.Context, *odb.Snapshot) ([]adoption.Setting, error) { return nil, err },
 		Backups:       constant([]api.BackupSchedule{}, err),
 		JoinRequests:  constant([]odb.JoinRequest{}, err),
 	}
@@ -98,7 +100,7 @@ func TestUnreadableStoresAreGaps(t *testing.T) {
 	for _, gap := range list.Incomplete {
 		got = append(got, gap.Source)
 	}
-	want := []string{"integrations", "jobs", "join_requests", "messages", "outcomes", "pauses", "workflows"}
+	want := []string{"integrations", "jobs", "join_requests", "messages", "outcomes", "pauses", "settings", "workflows"}
 	if !slices.Equal(got, want) || len(list.Items) != 1 || strings.Contains(fmt.Sprint(list), "s3cret") {
 		t.Errorf("got %+v, want the pause, no secret, and the gaps %q", list, want)
 	}

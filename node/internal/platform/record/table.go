@@ -6,6 +6,7 @@ const (
 	origins         = "the record of promotions"
 	outcomes        = "the settling of outcomes"
 	workflowRepair  = "the repair of workflow runs"
+	safeDefaults    = "a feature of Signalbox 1.1"
 )
 
 // Marks are not encrypted. By default they require no feature, and are [Retained] and [Discarded].
@@ -40,6 +41,8 @@ var (
 	FormerWorkflows = mark(Declaration{Name: "workflow_names_*", Owner: "runtime/workflow", Feature: workflowRepair})
 	// LostChanges was written when the ODB last lost changes other than by a restore. After a rescue it holds its ID.
 	LostChanges = mark(Declaration{Name: "lost_changes", Owner: "runtime/workflow"})
+	// DefaultsAdopted is the revision from which an omitted field means the current default.
+	DefaultsAdopted = mark(Declaration{Name: "defaults_adopted", Owner: "storage/adoption", Feature: safeDefaults})
 	// KeyHistory lists the IDs of the current and the superseded encryption keys.
 	KeyHistory = mark(Declaration{Name: "superseded_keys", Owner: "storage/durable"})
 	// Features lists the features that a member supports, by its ID.
@@ -80,6 +83,8 @@ var (
 	IntegrationWrites = cursor(Declaration{Name: "integration/writes/*", Owner: "runtime/ledger"})
 	// SecretHistory lists earlier values of secrets, so that they stay masked.
 	SecretHistory = cursor(Declaration{Name: "secret-history", Owner: "runtime/secrets"})
+	// PinnedSettings lists the fields in which a migration has stored a former default.
+	PinnedSettings = cursor(Declaration{Name: "pinned-settings", Owner: "storage/adoption", Feature: safeDefaults})
 	// TokenDetails holds the details of access tokens.
 	TokenDetails = cursor(Declaration{Name: "access/tokens", Owner: "storage/credential"})
 	// SpentTokens lists the tokens that a renewal has replaced.
@@ -134,6 +139,8 @@ var (
 	SecretHistoryLease = lease(Declaration{Name: "secret-history", Owner: "runtime/secrets"})
 	// ServiceLease is a lock of service code, by its name.
 	ServiceLease = lease(Declaration{Name: "lock/*", Owner: "runtime/state"})
+	// AdoptionLease orders the writers of [DefaultsAdopted] and [PinnedSettings].
+	AdoptionLease = lease(Declaration{Name: "pinned-settings", Owner: "storage/adoption"})
 	// CredentialsLease orders the renewal and revocation of tokens, and the writers of [MergedSteps].
 	CredentialsLease = lease(Declaration{Name: "credentials", Owner: "storage/credential"})
 	// DeadLetterLease is held during a resend or discard, by the key of the dead letter.

@@ -12,17 +12,17 @@ import (
 // Older nodes in a mixed cluster use these names, so none may change.
 func TestStoredNames(t *testing.T) {
 	for kind, names := range map[record.Kind]string{
-		record.KindMark: "alerts,backup_*,backups_restored,cluster_upgrade,credentials_sealed,feature2_*,features_*,fork_*," +
+		record.KindMark: "alerts,backup_*,backups_restored,cluster_upgrade,credentials_sealed,defaults_adopted,feature2_*,features_*,fork_*," +
 			"key_replacement,key_rotation,last_backup,lost_accounts,lost_changes,once_retained_since,redis_in_sync_*,restored_backup," +
 			"retention,rolling_restart,rolling_restart_abort,schedule,schedule_asked,superseded_keys,upgrade_*,workflow_names_*",
 		record.KindCursor: "access/accounts,access/provisioning,access/spent,access/tokens,acme,arrival/*,channel-controls,channel/*," +
 			"cluster-pause,delivered-messages,integration/activity,integration/input,integration/memory/*,integration/mirror," +
-			"integration/progress/*,integration/writes/*,oauth/*,original-tokens,origins,purges,rejoin/merged," +
+			"integration/progress/*,integration/writes/*,oauth/*,original-tokens,origins,pinned-settings,purges,rejoin/merged," +
 			"removed-buffers,secret-history,verifications",
 		record.KindLease: "accounts,acme/*,alerts,arrival/*,backups,channel/*,cluster-pause,credentials,cursor-renewal,delivered-messages,floating," +
 			"key_replacement,lock/*,lock/dead-letter/*,lock/integration/*,lock/integration/activity,lock/integration/memory/*," +
 			"lock/integration/mirror/*,lock/integration/prune," +
-			"lock/oauth/*,pull/*,purges,redis,removed-buffers,rolling restart,scheduler,secret-history,topic/*",
+			"lock/oauth/*,pinned-settings,pull/*,purges,redis,removed-buffers,rolling restart,scheduler,secret-history,topic/*",
 	} {
 		var got []string
 		for _, d := range record.All() {
@@ -39,7 +39,7 @@ func TestStoredNames(t *testing.T) {
 
 func TestRequiredFeaturesExist(t *testing.T) {
 	for _, d := range record.All() {
-		if !slices.Contains([]string{"", feature.DurableMessages, feature.Origins, feature.Outcomes, feature.WorkflowRepair}, d.Feature) {
+		if !slices.Contains([]string{"", feature.DurableMessages, feature.Origins, feature.Outcomes, feature.WorkflowRepair, feature.SafeDefaults}, d.Feature) {
 			t.Errorf("%s %s requires %q, which is not a capability that the node checks for records", d.Kind, d.Name, d.Feature)
 		}
 	}

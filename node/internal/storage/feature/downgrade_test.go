@@ -29,7 +29,6 @@ func TestNewSettingsAreGatedAndPreventADowngrade(t *testing.T) {
 		{"channel", `{"transport":"mqtt","readings":{"buffer":"disk"}}`},
 		{"monitoring", `{"traces":{"cert":"x"}}`},
 		{"monitoring", `{"traces":{"proxy":{"url":"http://proxy.example.com"}}}`},
-		{"outgoing", `{"type":"mqtt","extend_timeout":true}`},
 		{"outgoing", `{"type":"http","keep_slashes":true}`},
 		{"outgoing", `{"type":"smtp","smtp":{"confirm_timeout":"10m"}}`},
 		{"security", `{"type":"oauth2","grant":"authorization_code"}`},
@@ -58,7 +57,7 @@ func TestOlderSettingsAllowADowngrade(t *testing.T) {
 	for kind, spec := range map[string]string{
 		"certificate": `{"description":"acme"}`,
 		"channel":     `{"transport":"mqtt","mqtt":{"topics":["readings/missing"]}}`,
-		"outgoing":    `{"type":"http","headers":{"extend_timeout":"1"},"rate_limit":{"requests":1}}`,
+		"outgoing":    `{"type":"http","headers":{"keep_slashes":"1"},"rate_limit":{"requests":1}}`,
 	} {
 		if OldestReader([]odb.Definition{{Kind: kind, Spec: []byte(spec)}}) != 1 {
 			t.Errorf("%s prevents a downgrade", spec)

@@ -190,7 +190,10 @@ func (c *Cache) keep(ctx context.Context) {
 	start := time.Now()
 	codeErr := errors.Join(c.PutBack(ctx, snap), c.cfg.Code.Keep(ctx, packagesOf(snap)))
 	c.writing.Lock()
-	fileErr := c.cfg.File.Write(State{Revision: snap.Revision(), Definitions: slices.Collect(snap.All()), Pause: snap.Pause(), Controls: snap.ChannelControls(), Access: c.Access(), Saved: start})
+	fileErr := c.cfg.File.Write(State{
+		Revision: snap.Revision(), Definitions: slices.Collect(snap.All()), Migrated: !snap.IsUnmigrated(),
+		Pause: snap.Pause(), Controls: snap.ChannelControls(), Access: c.Access(), Saved: start,
+	})
 	c.writing.Unlock()
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
@@ -37,12 +38,16 @@ type State struct {
 	Access      *Access
 	Pause       *odb.Pause
 	Controls    map[string]odb.ChannelControl
+	Migrated    bool      // the definitions follow the current defaults
 	Saved       time.Time // by the node's clock
 }
 
 // Snapshot makes the snapshot of the state, with the same error as [odb.NewSnapshot].
 func (s *State) Snapshot() (*odb.Snapshot, error) {
 	snap, err := odb.NewSnapshot(s.Revision, s.Definitions)
+	if !s.Migrated {
+		snap = adoption.BeforeMigration(snap)
+	}
 	return snap.WithPause(s.Pause).WithChannelControls(s.Controls), err
 }
 
@@ -77,6 +82,7 @@ type content struct {
 	Tokens      []token                       `json:"tokens"`
 	Pause       *odb.Pause                    `json:"pause,omitempty"`
 	Controls    map[string]odb.ChannelControl `json:"controls,omitempty"`
+	Migrated    bool                          `json:"migrated,omitempty"`
 }
 
 type account struct {
@@ -94,7 +100,7 @@ func (f *File) ad(head string) []byte { return []byte(head + "\n" + f.cfg.Cluste
 
 // Write replaces the file in one step: after a crash it is the old one or the new one.
 func (f *File) Write(s State) error {
-	c := content{Revision: s.Revision, Saved: s.Saved, Definitions: s.Definitions, Pause: s.Pause, Controls: s.Controls}
+	c := content{Revision: s.Revision, Saved: s.Saved, Definitions: s.Definitions, Pause: s.Pause, Controls: s.Controls, Migrated: s.Migrated}
 	if s.Access != nil {
 		c.Read = s.Access.read
 		for _, a := range s.Access.accounts {
@@ -159,5 +165,5 @@ func (f *File) open(text string) (State, error) {
 		tokens[i] = t.Token
 		tokens[i].Hash = t.Hash
 	}
-	return State{Revision: c.Revision, Definitions: c.Definitions, Pause: c.Pause, Controls: c.Controls, Saved: c.Saved, Access: NewAccess(accounts, tokens, c.Read)}, nil
+	return State{Revision: c.Revision, Definitions: c.Definitions, Pause: c.Pause, Controls: c.Controls, Migrated: c.Migrated, Saved: c.Saved, Access: NewAccess(accounts, tokens, c.Read)}, nil
 }

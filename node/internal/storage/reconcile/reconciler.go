@@ -61,6 +61,10 @@ type Config struct {
 	Pause func(ctx context.Context) (*odb.Pause, error)
 	// Controls does the same for the controls of channels.
 	Controls func(ctx context.Context) (map[string]odb.ChannelControl, error)
+	// Migrated reports whether the stored definitions follow the current defaults. Until they do,
+	// the managers get each configuration through BeforeMigration.
+	Migrated        func(ctx context.Context) (bool, error)
+	BeforeMigration func(snap *odb.Snapshot) *odb.Snapshot
 	// OnAdvance is told of each new state.
 	OnAdvance func(revision int64, problems []odb.Problem, problemsChanged bool)
 }
@@ -199,7 +203,11 @@ func (r *Reconciler) follow(ctx context.Context, rev int64) error {
 	if err != nil {
 		return err
 	}
-	if current := r.Snapshot(); r.read && rev == current.Revision() && rev != 0 {
+	migrated, err := r.isMigrated(ctx)
+	if err != nil {
+		return err
+	}
+	if current := r.Snapshot(); r.read && rev == current.Revision() && rev != 0 && migrated != current.IsUnmigrated() {
 		if pause != current.Pause() || !maps.Equal(controls, current.ChannelControls()) {
 			return r.activate(ctx, current.WithPause(pause).WithChannelControls(controls), nil)
 		}
@@ -216,10 +224,23 @@ func (r *Reconciler) follow(ctx context.Context, rev int64) error {
 	if err != nil {
 		return err
 	}
+	if !migrated {
+		snap = r.cfg.BeforeMigration(snap)
+	}
 	if r.cfg.Prime != nil {
 		r.cfg.Prime(ctx, snap)
 	}
 	return r.activate(ctx, snap.WithPause(pause).WithChannelControls(controls), problems)
+}
+
+// isMigrated asks the ODB until a migrated configuration is active. It must precede reading the configuration.
+func (r *Reconciler) isMigrated(ctx context.Context) (bool, error) {
+	if r.cfg.Migrated == nil || r.read && !r.Snapshot().IsUnmigrated() {
+		return true, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, pauseTimeout)
+	defer cancel()
+	return r.cfg.Migrated(ctx)
 }
 
 // activate applies a configuration that was read from the ODB.

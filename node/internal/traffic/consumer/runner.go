@@ -106,7 +106,8 @@ func versionOf(snap *odb.Snapshot, d odb.Named[*odb.ChannelSpec], conn odb.Named
 	if conn.S != nil {
 		security, _ = snap.Get("security", conn.S.Security)
 	}
-	return sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%s\x00%s\x00%v\x00%v\x00%v", d.ID, d.Spec, conn.Name, conn.Spec, security.Spec, checkResumed(snap, d), snap.ChannelControls()[d.ID], conflict))
+	return sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s\x00%s\x00%s\x00%s\x00%v\x00%v\x00%v",
+		d.ID, d.Spec, d.S.Readings.Buffer, conn.Name, conn.Spec, security.Spec, checkResumed(snap, d), snap.ChannelControls()[d.ID], conflict))
 }
 
 // usesTopics reports whether the channel's messages come from the cluster's topics.

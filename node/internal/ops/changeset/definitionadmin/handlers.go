@@ -23,6 +23,7 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(definitions.PutDefinition, h.putDefinition).Before(requireCondition),
 		endpoint.Handle(definitions.DeleteDefinition, h.deleteDefinition),
 		endpoint.Handle(definitions.RenameDefinition, h.renameDefinition).Before(requireCondition),
+		endpoint.Handle(definitions.ReviewSetting, h.reviewSetting),
 		endpoint.Handle(definitions.ListReferences, h.showReferences),
 	}
 }

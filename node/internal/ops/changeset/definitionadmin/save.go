@@ -87,6 +87,9 @@ func (h Handlers) save(c *endpoint.Call, t target, spec json.RawMessage) (api.Wr
 	if err := h.Changes.Warnings.CheckKeyPairs(snap, []odb.Change{change}); err != nil {
 		return api.Written{}, endpoint.SpecFaults(err)
 	}
+	if err := h.Changes.CheckRules(c, snap, []odb.Change{change}); err != nil {
+		return api.Written{}, endpoint.SpecFaults(err)
+	}
 	if err := h.Changes.Tools.Check(c.Context(), snap, []odb.Change{change}, nil); err != nil {
 		return api.Written{}, endpoint.SpecFaults(err)
 	}

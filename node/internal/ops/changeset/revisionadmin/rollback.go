@@ -23,7 +23,7 @@ func (h Handlers) rollback(c *endpoint.Call, in wire.Body[api.RollbackRequest]) 
 	if in.Body.Revision < 1 {
 		return api.Applied{}, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("roll back", "")
 	}
-	target, err := c.Env.At(c.Context(), in.Body.Revision)
+	target, err := h.Changes.Restorable(c, in.Body.Revision, !in.Body.DryRun)
 	if err != nil {
 		return api.Applied{}, err
 	}

@@ -23,7 +23,7 @@ import (
 func (h Handlers) exportProject(c *endpoint.Call, in projects.ExportProjectInput) (api.Project, error) {
 	snap, err := c.Env.Newest(c.Context())
 	if err == nil && in.Revision != nil {
-		snap, err = c.Env.At(c.Context(), *in.Revision)
+		snap, err = h.Changes.Restorable(c, *in.Revision, false)
 	}
 	if err != nil {
 		return api.Project{}, err

@@ -1,0 +1,23 @@
+// The item of a definition with a pinned setting, or one that breaks a rule.
+import { Button } from '@mantine/core'
+import type { ReactNode } from 'react'
+import { may } from '../../api/role'
+import { href } from '../../shared/router/router'
+import { t } from '../../text'
+import { type ItemProps, LinkButton } from './parts'
+
+export function Setting({ cluster, item: { setting, subject, reason = '', role }, start }: ItemProps): ReactNode {
+  if (!setting) return null
+  const { kind, other, pinned = false, adoptable = false } = setting
+  const decides = may(cluster, role)
+  const decide = (verb: 'adopt' | 'keep') => start({ type: 'setting', cluster, kind, definition: subject, reason, verb })
+  const pageOf = (name: string) => href(['c', cluster.id, 'd', kind, name])
+  return (
+    <div className="row wrap end">
+      {other !== undefined && <LinkButton to={pageOf(other)}>{t('todo.setting.edit', { name: other })}</LinkButton>}
+      {decides && pinned && <Button variant="default" onClick={() => decide('keep')}>{t('todo.setting.keep')}…</Button>}
+      <LinkButton primary={decides && !adoptable} to={pageOf(subject)}>{t('todo.setting.edit', { name: subject })}</LinkButton>
+      {decides && adoptable && <Button onClick={() => decide('adopt')}>{t('todo.setting.adopt')}…</Button>}
+    </div>
+  )
+}

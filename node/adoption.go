@@ -1,0 +1,26 @@
+package node
+
+import (
+	"context"
+
+	"signalbox.internal/node/internal/storage/adoption"
+	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/odb"
+)
+
+func (n *Node) newAdoption() *adoption.Manager {
+	return &adoption.Manager{
+		Node:    n.cfg.Name,
+		Store:   n.store,
+		Cursors: n.durable,
+		Upgraded: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.SafeDefaults, "the migration")
+		},
+		Running: func() *odb.Snapshot { return n.rec.Snapshot() },
+		Announce: func(revision int64) {
+			n.roster.Hint(revision)
+			n.rec.Hint()
+		},
+		Log: n.log.With("component", "adoption"),
+	}
+}

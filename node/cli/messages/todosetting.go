@@ -1,0 +1,16 @@
+package messages
+
+import "signalbox.internal/node/wire/todo"
+
+func settingChoices(item todo.TodoItem) []choice {
+	s := item.Setting
+	review := suggest("review", s.Kind, item.Subject)
+	choices := []choice{choose("to set the safe value:", review.with("--adopt"))}
+	if !s.Adoptable {
+		choices[0] = choose("to correct it:", suggest("set", s.Kind, item.Subject, s.Field+"=VALUE"))
+	}
+	if s.Pinned {
+		choices = append(choices, choose("or to keep it as it is:", review.with("--keep")))
+	}
+	return choices
+}

@@ -1,0 +1,31 @@
+package todo
+
+import (
+	"context"
+
+	"signalbox.internal/node/api/merge"
+	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/odb"
+)
+
+// addSettings adds an item for each undecided pin, and for each definition that breaks a rule.
+func (l *listing) addSettings(ctx context.Context) error {
+	settings, err := l.Settings(ctx, l.Snapshot())
+	for _, s := range settings {
+		role := odb.Developer
+		if merge.IsProtected(s.Definition.Kind) {
+			role = odb.Admin
+		}
+		l.add(todowire.TodoItem{
+			Kind:    todowire.KindSetting,
+			Subject: s.Definition.Name,
+			Count:   1,
+			Action:  todowire.ActionReview,
+			Role:    role,
+			Reason:  s.Code,
+			Detail:  s.Reason,
+			Setting: &todowire.TodoSetting{Kind: s.Definition.Kind, Field: s.Field, Pinned: s.Pinned, Adoptable: s.Safe != "", Other: s.Other},
+		}, s.Definition.ID)
+	}
+	return err
+}

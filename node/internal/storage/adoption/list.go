@@ -1,0 +1,76 @@
+package adoption
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/odb"
+)
+
+// The values in [record.PinnedSettings]. An entry has no effect while its definition lacks the former value.
+const (
+	undecided = "undecided"
+	kept      = "kept"
+)
+
+const (
+	listPage = 500
+	leaseTTL = time.Minute
+)
+
+func keyOf(d odb.Definition, code string) string { return d.ID + "_" + code }
+
+func (m *Manager) lock() record.Lock {
+	return record.Lock{Lease: record.AdoptionLease, Store: m.Store, TTL: leaseTTL, Retry: record.RetryEvery(100 * time.Millisecond)}
+}
+
+// readList returns the state of each pin by its key.
+func (m *Manager) readList(ctx context.Context) (map[string]string, error) {
+	listed := map[string]string{}
+	for after := ""; ; {
+		page, err := record.PinnedSettings.Page(ctx, m.Cursors, after, listPage)
+		if err != nil {
+			return nil, fmt.Errorf("read the pinned settings: %w", err)
+		}
+		if len(page) == 0 {
+			return listed, nil
+		}
+		for _, entry := range page {
+			listed[entry.Key] = string(entry.Value)
+			after = entry.Key
+		}
+	}
+}
+
+// list adds the keys that are not listed yet.
+func (m *Manager) list(ctx context.Context, fence odb.Lease, keys []string) error {
+	if len(keys) == 0 {
+		return nil
+	}
+	listed, err := m.readList(ctx)
+	if err != nil {
+		return err
+	}
+	var entries []odb.CursorEntry
+	for _, key := range keys {
+		if listed[key] == "" {
+			entries = append(entries, odb.CursorEntry{Key: key, Value: []byte(undecided)})
+		}
+	}
+	for page := range slices.Chunk(entries, listPage) {
+		if err := record.PinnedSettings.Write(ctx, m.Cursors, fence, page...); err != nil {
+			return fmt.Errorf("list the pinned settings: %w", err)
+		}
+	}
+	return nil
+}
+
+// Keep records that a pin stays, which removes it from [Manager.Undecided].
+func (m *Manager) Keep(ctx context.Context, s Setting) error {
+	return record.WithLock(ctx, m.lock(), func(fence odb.Lease) error {
+		return record.PinnedSettings.Write(ctx, m.Cursors, fence, odb.CursorEntry{Key: keyOf(s.Definition, s.Code), Value: []byte(kept)})
+	})
+}
