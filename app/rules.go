@@ -37,6 +37,7 @@ func rules() []rule {
 		{"POST", "/definitions/*", changesIt, false},
 		{"POST", "/definitions/*/*/ping", changesIt, false},
 		{"POST", "/definitions/*/*/rename", changesIt, false},
+		{"POST", "/definitions/*/*/review", changesIt, false},
 		{"POST", "/deploy", changesIt, false},
 		{"POST", "/dictionaries/*/import", changesIt, true},
 		{"POST", "/drift/discard", destructive, true},

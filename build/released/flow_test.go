@@ -70,7 +70,7 @@ func resumeRuns(t *testing.T, n *nodetest.Node) {
 func resumeRun(t *testing.T, n *nodetest.Node, workflow, id string) {
 	t.Helper()
 	awaitRun(t, n, workflow, id, "paused")
-	actOnRun(t, n, api.RunResume, workflow, id, api.WorkflowAction{ConfirmSteps: new(false)})
+	actOnRun(t, n, api.RunResume, workflow, id, api.WorkflowAction{Confirm: new(false)})
 }
 
 // checkFinishedRun reads the run that was done, and that expires.

@@ -171,9 +171,7 @@ type WorkflowAction struct {
 	Until    time.Time        `json:"until,omitzero" jsonschema:"extend: the new end of the sleep or wait"`
 	To       string           `json:"to,omitempty" jsonschema:"migrate: the workflow's new name"`
 
-	ConfirmSteps *bool `json:"confirm,omitempty" jsonschema:"resume: park before each next step, because it may have happened since the backup; true by default"`
-	// Deprecated: Confirmation is the default. Set ConfirmSteps to false to turn it off.
-	Confirm bool `json:"-"`
+	Confirm *bool `json:"confirm,omitempty" jsonschema:"resume: park before each next step, because it may have happened since the backup; true by default"`
 }
 
 // WorkflowOutcome is the result of an action on one run.

@@ -205,6 +205,7 @@ import type {
   SetKeyValue,
   SetRotation,
   SetWeight,
+  SettingDecision,
   SetupHost,
   SetupResult,
   SignIn,
@@ -1436,6 +1437,13 @@ export const retryWorkflowRuns = /* @__PURE__ */ operation<{
 export const revert = /* @__PURE__ */ operation<{
   body: RevertRequest
 }, Merge>('POST', '/revert')
+
+/** Decide a definition's setting in the to-do list: adopt the safe value, or keep the pinned one. The response is 409 if it is already decided. */
+export const reviewSetting = /* @__PURE__ */ operation<{
+  kind: string
+  name: string
+  body: SettingDecision
+}, Written>('POST', '/definitions/{kind}/{name}/review')
 
 /** Restore an earlier revision as a new revision. A dry run reports the changes, including deletions. */
 export const rollback = /* @__PURE__ */ operation<{

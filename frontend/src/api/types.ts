@@ -6889,11 +6889,11 @@ export interface TodoItem {
   since?: string;
   /** the earliest time at which one expires without a decision */
   due?: string;
-  /** approve, settle, retry, rerun, correct, edit, resend, fix, confirm or resume; later releases add others */
+  /** approve, settle, retry, rerun, correct, edit, resend, fix, confirm, review or resume; later releases add others */
   action: string;
   /** the minimum role for the action */
   role: Role;
-  /** parked_run: why the runs are parked; paused: cluster, runs, job or backup; failed_messages: orphaned if their channel was deleted, or queue_stopped if their target's queue waits for them */
+  /** parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, job or backup; failed_messages: orphaned if their channel was deleted, or queue_stopped if their target's queue waits for them */
   reason?: string;
   /** parked_run: the step; approval: the awaited signals */
   step?: string;
@@ -6929,8 +6929,23 @@ export interface TodoItem {
   input?: TodoInput;
   /** only for join_request */
   join?: TodoJoin;
+  /** only for setting */
+  setting?: TodoSetting;
   /** only for removal, whose count is the number of absent rows */
   removal?: IntegrationRemoval;
+}
+
+/** TodoSetting is a field of the definition that is the item's subject. */
+export interface TodoSetting {
+  /** of the definition */
+  kind: string;
+  field: string;
+  /** the value may be kept; otherwise, the definition breaks a rule */
+  pinned?: boolean;
+  /** the safe value is known; otherwise, edit the definition */
+  adoptable?: boolean;
+  /** address_in_use: the channel that has the address */
+  other?: string;
 }
 
 /** TodoRun is a run of the item's workflow. */

@@ -35,8 +35,8 @@ func (c *Client) WorkflowRun(ctx context.Context, workflow, id string) (api.Work
 // ActOnWorkflowRuns applies an action, such as [api.RunRetry], and returns one outcome per run.
 // A failure on a single run is reported in its outcome, not as an error.
 func (c *Client) ActOnWorkflowRuns(ctx context.Context, action string, in api.WorkflowAction) ([]api.WorkflowOutcome, error) {
-	if action == api.RunResume && in.ConfirmSteps == nil { // a node that is not upgraded yet would repeat the steps
-		in.ConfirmSteps = new(true)
+	if action == api.RunResume && in.Confirm == nil { // a node that is not upgraded yet would repeat the steps
+		in.Confirm = new(true)
 	}
 	op := workflows.RetryWorkflowRuns // all actions have the same types
 	op.Path = "/workflow-runs/" + url.PathEscape(action)

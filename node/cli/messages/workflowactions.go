@@ -90,7 +90,7 @@ undo that may have happened since. With --confirm=false, it repeats them.`,
 		Example: "  signalbox workflow resume --all",
 	})
 	r.cmd.Args = command.Args(0, 2, "NAME ID")
-	r.in.ConfirmSteps = r.cmd.Flags().Bool("confirm", true, "park before each next step, so that you can settle or retry it")
+	r.in.Confirm = r.cmd.Flags().Bool("confirm", true, "park before each next step, so that you can settle or retry it")
 	return r.cmd
 }
 

@@ -225,7 +225,7 @@ func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowO
 	case api.RunCancel:
 		out.Detail = r.cancel(a)
 	case api.RunResume:
-		r.resume(a.account, a.ConfirmSteps == nil || *a.ConfirmSteps)
+		r.resume(a.account, a.Confirm == nil || *a.Confirm)
 	case workflows.Rerun:
 		warnings, err = m.rerun(ctx, r, a, deployed)
 	case workflows.Close:

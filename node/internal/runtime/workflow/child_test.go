@@ -124,7 +124,7 @@ func operate(ctx context.Context, m *Runner, l *ledger, root string) odb.Workflo
 		a := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: r.Workflow, ID: r.ID, Version: r.Version}}}
 		switch {
 		case r.State == string(odb.WorkflowPaused):
-			a.ConfirmSteps = new(false)
+			a.Confirm = new(false)
 			m.Act(ctx, api.RunResume, "operator", a)
 		case r.Reason != api.ParkedUnknown:
 		case slices.Contains(l.entries(), r.Pending[0].Service):
