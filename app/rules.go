@@ -93,6 +93,8 @@ func rules() []rule {
 		{"POST", "/revert", destructive, true},
 		{"POST", "/rollback", destructive, true},
 		{"POST", "/runs/*/cancel", changesIt, false},
+		{"POST", "/runs/*/dismiss", changesIt, false},
+		{"POST", "/runs/*/retry", changesIt, false},
 		{"POST", "/schedule/pause", destructive, false},
 		{"POST", "/schedule/preview", reads, false},
 		{"POST", "/schedule/resume", changesIt, false},

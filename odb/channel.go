@@ -20,7 +20,7 @@ type ChannelSpec struct {
 	Connection string    `json:"connection" title:"Connection" help:"The outgoing connection that messages are read from. Its type must match the transport; file channels accept folder, sftp, ftp, smb and s3." ref:"outgoing" required:"true" when:"transport=file,amqp,mqtt,kafka,sql,imap,websocket" types:"@transport" class:"portable"`
 	File       FileRules `json:"file" title:"Files" help:"Which files are picked up, when, and what happens to them afterwards." when:"transport=file"`
 
-	Async bool `json:"async" title:"Asynchronous" help:"Store the request in the ODB, respond with 202 and a message ID, and then call the service with retries. An Idempotency-Key header deduplicates requests. A TCP channel acknowledges each message once it is stored." when:"transport=http" class:"portable"`
+	Async bool `json:"async" title:"Asynchronous" help:"Store the request in the ODB, respond with 202 and a message ID, and then call the service with retries. An Idempotency-Key header deduplicates requests; a key that is reused with other content gets 422. A TCP channel acknowledges each message once it is stored." when:"transport=http" class:"portable"`
 
 	PGP PGPRules `json:"pgp" title:"PGP" help:"Decrypts files and verifies their signatures before the service is called. The format follows from the file name without .pgp, .gpg or .asc." when:"transport=file" advanced:"true"`
 

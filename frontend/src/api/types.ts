@@ -6590,6 +6590,12 @@ export interface ConsentFinish {
   response: string;
 }
 
+/** SettingDecision decides the setting of a definition that the to-do list has. */
+export interface SettingDecision {
+  /** true: store the safe value; false: keep the pinned value */
+  adopt: boolean;
+}
+
 /** RunDecision names what an operator has examined. */
 export interface RunDecision {
   /** the attempt that was checked in the remote system; the request fails if the run has had another since */
@@ -6869,7 +6875,7 @@ export interface TodoList {
 
 /** TodoGap says why items may be missing. */
 export interface TodoGap {
-  /** workflows, outcomes, jobs, messages, integrations, pauses or join_requests */
+  /** workflows, outcomes, jobs, messages, integrations, settings, pauses or join_requests */
   source: string;
   /** the nodes that did not respond */
   nodes?: string[];
@@ -6880,7 +6886,7 @@ export interface TodoGap {
 export interface TodoItem {
   /** the same in every list that has the item */
   id: string;
-  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, paused or join_request; later releases add others */
+  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, setting, paused or join_request; later releases add others */
   kind: string;
   /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
   subject: string;

@@ -26,10 +26,10 @@ func (s Setting) Adopted() []byte { return with(s.Definition.Spec, s.Field, s.Sa
 
 // The codes of the rules.
 const (
-	codeBufferChoice = "buffer_choice"
-	codeSharedLine   = "shared_line"
-	codeWeekdays     = "ambiguous_weekdays"
-	codeAddressInUse = "address_in_use"
+	ruleBufferChoice = "buffer_choice"
+	ruleSharedLine   = "shared_line"
+	ruleWeekdays     = "ambiguous_weekdays"
+	ruleAddressInUse = "address_in_use"
 )
 
 // brokenRule returns the rule that a definition breaks on its own. A disabled definition breaks
@@ -41,16 +41,16 @@ func brokenRule(d odb.Definition, clustered bool) (Setting, bool) {
 	switch {
 	case d.Kind == "job":
 		_, reason := timetable.AmbiguousWeekdays(text(d.Plain(), "cron"))
-		return Setting{Definition: d, Code: codeWeekdays, Field: "cron", Reason: reason}, reason != ""
+		return Setting{Definition: d, Code: ruleWeekdays, Field: "cron", Reason: reason}, reason != ""
 	case d.Kind == "channel" && clustered && text(d.Spec, "transport") == "mqtt":
 		return Setting{
-			Definition: d, Code: codeBufferChoice, Field: bufferField, Safe: onDisk,
+			Definition: d, Code: ruleBufferChoice, Field: bufferField, Safe: onDisk,
 			Reason: "in a cluster, acknowledged messages would be lost with the host that buffers them; " +
 				"set nodes=NAME or readings.buffer=disk to accept that, or readings.buffer=memory to leave them at the broker",
 		}, omits(d.Spec, bufferField) && onAllNodes(d.Plain())
 	case d.Kind == "outgoing" && clustered && text(d.Spec, "modbus.framing") == "rtu":
 		return Setting{
-			Definition: d, Code: codeSharedLine, Field: "modbus.serial.node",
+			Definition: d, Code: ruleSharedLine, Field: "modbus.serial.node",
 			Reason: "in a cluster, nodes that share an RTU line can receive each other's responses; set modbus.serial.node to the node that uses it",
 		}, text(d.Plain(), "modbus.serial.node") == ""
 	}
@@ -76,7 +76,7 @@ func addressInUse(c listener, others []listener) (Setting, bool) {
 			continue
 		}
 		return Setting{
-			Definition: c.Definition, Code: codeAddressInUse, Field: c.S.Transport + ".listen", Other: other.Name,
+			Definition: c.Definition, Code: ruleAddressInUse, Field: c.S.Transport + ".listen", Other: other.Name,
 			Reason: fmt.Sprintf("channel %s already listens on %s; choose another port, or disable one of the two", other.Name, odb.ListenAddress(other.S)),
 		}, true
 	}
@@ -101,7 +101,7 @@ func brokenRules(in configuration) (all []Setting) {
 
 // isPinnedLater reports whether the migration will make the choice that a rule asks for.
 func isPinnedLater(s Setting, running *odb.Snapshot) bool {
-	return s.Code == codeBufferChoice && running.IsUnmigrated()
+	return s.Code == ruleBufferChoice && running.IsUnmigrated()
 }
 
 // brokenBy returns the rules that the definitions which changes write would break.
@@ -150,5 +150,5 @@ func listenerOf(d odb.Definition) (listener, bool) {
 
 // fault returns the validation error of a broken rule.
 func (s Setting) fault() odb.Fault {
-	return odb.Fault{Pointer: "/" + strings.ReplaceAll(s.Field, ".", "/"), Code: s.Code, Message: s.Definition.Key() + ": " + s.Reason}
+	return odb.Fault{Pointer: "/" + strings.ReplaceAll(s.Field, ".", "/"), Message: s.Definition.Key() + ": " + s.Reason}
 }
