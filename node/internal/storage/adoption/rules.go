@@ -150,5 +150,5 @@ func listenerOf(d odb.Definition) (listener, bool) {
 
 // fault returns the validation error of a broken rule.
 func (s Setting) fault() odb.Fault {
-	return odb.Fault{Pointer: "/" + strings.ReplaceAll(s.Field, ".", "/"), Message: s.Definition.Key() + ": " + s.Reason}
+	return odb.Fault{Pointer: "/" + strings.ReplaceAll(s.Field, ".", "/"), Code: s.Code, Message: s.Definition.Key() + ": " + s.Reason}
 }

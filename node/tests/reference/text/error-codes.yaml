@@ -599,6 +599,14 @@
       meaning: 'In the problems of a node: a certificate has expired.'
     - code: connection_missing
       meaning: 'In the problems of a node: code uses a connection that does not exist or has a different type.'
+    - code: address_in_use
+      meaning: 'In the `errors` of an invalid definition: another channel listens on that address. Choose another port, or disable one of the two.'
+    - code: ambiguous_weekdays
+      meaning: 'In the `errors` of an invalid definition: Quartz would read the weekday numbers of the cron expression as other days. Write day names.'
+    - code: buffer_choice
+      meaning: 'In the `errors` of an invalid definition: in a cluster, an MQTT channel must set `nodes` or `readings.buffer`.'
+    - code: shared_line
+      meaning: 'In the `errors` of an invalid definition: in a cluster, a Modbus RTU connection must set `modbus.serial.node`.'
     - code: inapplicable
       meaning: 'In the `errors` of an invalid definition: the field does not apply, given the other fields. Remove it.'
     - code: key_mismatch
