@@ -157,6 +157,8 @@ func (c *converter) bearer(j *job) {
 		}
 		if audience := texts(j.o.attrs["audience"]); len(audience) > 0 {
 			j.set("audience", audience)
+		} else {
+			j.note("audience", "tokens with an aud claim are rejected until you set audience")
 		}
 		j.claims()
 		j.note("jwks_url", "tokens must be signed with RS256; list other algorithms in algorithms")

@@ -47,6 +47,7 @@ type attempt struct {
 	given       bool   // a credential of an accepted type is there
 	expired     bool   // a token was good but is over
 	badToken    bool   // a token was there and not good
+	hasAud      bool   // a token had an audience, and its definition lists none
 	lacksClaim  string // the claim that a good token lacks
 	unavailable string // code of what could not be judged
 	rejection   string // the detail of the last verdict rejected
@@ -101,6 +102,8 @@ func (a *attempt) record(id *Identity, v verdict, detail string) {
 		a.unavailable = CodeNoKeys
 	case tokenBad:
 		a.badToken = true
+	case tokenHasAud:
+		a.badToken, a.hasAud = true, true
 	case rejected:
 		a.rejection = detail
 	}
@@ -136,6 +139,8 @@ func (a *attempt) refuse(names []string) *Refusal {
 	switch {
 	case a.expired:
 		r.reason, r.Detail = reasonExpired, "the token has expired"
+	case a.hasAud:
+		r.reason, r.Detail = reasonToken, "the token has an aud claim, but the security definition lists no audience; set its audience to the value that names this API"
 	case a.badToken:
 		r.reason, r.Detail = reasonToken, "the token is invalid"
 	case a.rejection != "":

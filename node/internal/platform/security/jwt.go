@@ -27,6 +27,7 @@ const (
 	tokenExpired                // was good once
 	tokenLacks                  // good, but without a claim that is required
 	tokenNoKeys                 // cannot be told: no keys have been loaded yet
+	tokenHasAud                 // signed by a known key, but with an audience although the definition lists none
 	rejected                    // invalid, with a detail for the client
 )
 
@@ -198,13 +199,26 @@ func (t *tokens) checkStandard(claims map[string]any) verdict {
 	if t.issuer != "" && claims["iss"] != t.issuer {
 		return tokenBad
 	}
-	if len(t.audience) > 0 && !slices.ContainsFunc(t.audience, func(a string) bool { return inList(claims["aud"], a) }) {
-		return tokenBad
+	if v := t.checkAudience(claims["aud"]); v != tokenGood {
+		return v
 	}
 	if now >= exp+leeway {
 		return tokenExpired
 	}
 	return tokenGood
+}
+
+// checkAudience rejects a token that was issued for a recipient that the definition does not list (RFC 7519, 4.1.3).
+func (t *tokens) checkAudience(aud any) verdict {
+	switch {
+	case len(t.audience) == 0 && aud == nil:
+		return tokenGood
+	case len(t.audience) == 0:
+		return tokenHasAud
+	case slices.ContainsFunc(t.audience, func(a string) bool { return a == odb.AnyAudience || inList(aud, a) }):
+		return tokenGood
+	}
+	return tokenBad
 }
 
 func seconds(v any) (float64, bool) {

@@ -269,6 +269,12 @@ func TestClaims(t *testing.T) {
 		"user claim a number":    {map[string]any{"user_claim": "uid"}, claims{"uid": json.Number("12345678901234567890")}, "ok 12345678901234567890"},
 		"no user claim":          {map[string]any{"user_claim": "email"}, nil, "ok "},
 
+		"aud, none listed":       {nil, claims{"aud": "billing"}, "bad_token"},
+		"empty aud, none listed": {nil, claims{"aud": []string{}}, "bad_token"},
+		"any audience":           {map[string]any{"audience": []string{"*"}}, claims{"aud": "billing"}, "ok ann"},
+		"any audience, no aud":   {map[string]any{"audience": []string{"*"}}, nil, "ok ann"},
+		"aud is no wildcard":     {rules, with(full, "aud", "*"), "bad_token"},
+
 		"all rules":          {rules, full, "ok ann"},
 		"aud a list":         {rules, with(full, "aud", []string{"x", "rates"}), "ok ann"},
 		"other aud":          {rules, with(full, "aud", "x"), "bad_token"},
@@ -479,5 +485,18 @@ func BenchmarkToken(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+func TestTokenForAnotherApplicationSaysWhatToSet(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t)
+	h.env["HS"] = secret32
+	h.apply(t, jwtDef(t, "tokens", map[string]any{"algorithms": []string{"HS256"}, "secret": map[string]any{"ref": "env:HS"}}))
+	for key, explains := range map[string]bool{secret32: true, strings.Repeat("x", 32): false} {
+		_, err := h.Authenticate(request("Authorization", "Bearer "+token(t, jose.HS256, []byte(key), nil, claims{"aud": "billing"})), []string{"tokens"})
+		if !errors.Is(err, ErrUnknown) || strings.Contains(err.Error(), "set its audience") != explains {
+			t.Errorf("got %v, want a 401 that names the setting: %t", err, explains)
+		}
 	}
 }
