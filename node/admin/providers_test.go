@@ -133,26 +133,31 @@ func TestProviderDifferences(t *testing.T) {
 		status int
 		want   string
 	}{
-		"declined":           {"", behavior{deny: func(*http.Request) string { return "authorization_declined" }}, 401, "authorization_declined"},
-		"offline tokens":     {"", behavior{deny: func(*http.Request) string { return "not_allowed" }}, 401, "disable offline_access"},
-		"HS256":              {"", behavior{sign: signWith(jose.HS256, make([]byte, 32))}, 401, "select an RSA or EC signing key"},
-		"upn":                {"", behavior{claims: object{"sub": "u2", "preferred_username": nil, "upn": "bob@x"}, info: object{"sub": "u2"}}, 0, "company:bob@x developer"},
-		"name unavailable":   {"", behavior{claims: object{"sub": "u3", "preferred_username": nil}, broken: "/userinfo", brokenStatus: 502}, 503, "status 502"},
-		"user info denied":   {"", noGroups, 401, "denies access to the user info"},
-		"user info skipped":  {", user_info: false", noGroups, 401, "is in no group"},
-		"wrong method":       {"", onlyPost, 503, "is misconfigured"},
-		"post":               {", client_auth: post", onlyPost, 0, ok},
-		"basic":              {", client_auth: basic", onlyBasic, 0, ok},
-		"unverified":         {byMail, behavior{claims: object{"email": "admins", "email_verified": false}}, 401, "not verified"},
-		"unverified as text": {byMail, behavior{info: object{"email": "admins", "email_verified": "false"}}, 401, "not verified"},
-		"domain":             {byMail, behavior{claims: object{"email": "a@example.com", "hd": "example.com"}}, 0, "company:ann viewer"},
-		"private account":    {byMail, behavior{claims: object{"email": "a@example.com"}}, 401, "is in no group"},
-		"weak acr":           {", required_claims: {acr: mfa key}", behavior{claims: object{"acr": "password"}}, 401, "must be mfa or key"},
-		"no acr":             {", required_claims: {acr: mfa}", behavior{}, 401, "must be mfa"},
-		"strong acr":         {", required_claims: {acr: mfa key, amr: otp}", behavior{claims: object{"acr": "key", "amr": []string{"pwd", "otp"}}}, 0, ok},
-		"old":                {", max_age: 23h", behavior{claims: object{"auth_time": time.Now().Unix() - 86400}}, 401, "older than"},
-		"recent":             {", max_age: 23h", behavior{claims: object{"auth_time": time.Now().Unix()}}, 0, ok},
-		"no auth_time":       {", max_age: 23h", behavior{}, 401, "no claim auth_time"},
+		"declined":               {"", behavior{deny: func(*http.Request) string { return "authorization_declined" }}, 401, "authorization_declined"},
+		"offline tokens":         {"", behavior{deny: func(*http.Request) string { return "not_allowed" }}, 401, "disable offline_access"},
+		"HS256":                  {"", behavior{sign: signWith(jose.HS256, make([]byte, 32))}, 401, "select an RSA or EC signing key"},
+		"upn":                    {"", behavior{claims: object{"sub": "u2", "preferred_username": nil, "upn": "bob@x"}, info: object{"sub": "u2"}}, 0, "company:bob@x developer"},
+		"name unavailable":       {"", behavior{claims: object{"sub": "u3", "preferred_username": nil}, broken: "/userinfo", brokenStatus: 502}, 503, "status 502"},
+		"user info denied":       {"", noGroups, 401, "denies access to the user info"},
+		"user info skipped":      {", user_info: false", noGroups, 401, "is in no group"},
+		"wrong method":           {"", onlyPost, 503, "is misconfigured"},
+		"post":                   {", client_auth: post", onlyPost, 0, ok},
+		"basic":                  {", client_auth: basic", onlyBasic, 0, ok},
+		"unverified":             {byMail, behavior{claims: object{"email": "admins", "email_verified": false}}, 401, "not verified"},
+		"unverified as text":     {byMail, behavior{info: object{"email": "admins", "email_verified": "false"}}, 401, "not verified"},
+		"domain":                 {byMail, behavior{claims: object{"email": "a@example.com", "email_verified": true, "hd": "example.com"}}, 0, "company:ann viewer"},
+		"no email_verified":      {byMail, behavior{claims: object{"email": "admins"}}, 401, "set allow_unverified_email"},
+		"verified in user info":  {byMail, behavior{claims: object{"email": "admins"}, info: object{"email": "admins", "email_verified": true}}, 0, "company:ann admin"},
+		"other address verified": {byMail, behavior{claims: object{"email": "admins"}, info: object{"email": "a@example.com", "email_verified": true}}, 401, "set allow_unverified_email"},
+		"unverified allowed":     {byMail + ", allow_unverified_email: true", behavior{claims: object{"email": "admins"}}, 0, "company:ann admin"},
+		"allowed, but denied":    {byMail + ", allow_unverified_email: true", behavior{claims: object{"email": "admins", "email_verified": false}}, 401, "not verified"},
+		"private account":        {byMail, behavior{claims: object{"email": "a@example.com", "email_verified": true}}, 401, "is in no group"},
+		"weak acr":               {", required_claims: {acr: mfa key}", behavior{claims: object{"acr": "password"}}, 401, "must be mfa or key"},
+		"no acr":                 {", required_claims: {acr: mfa}", behavior{}, 401, "must be mfa"},
+		"strong acr":             {", required_claims: {acr: mfa key, amr: otp}", behavior{claims: object{"acr": "key", "amr": []string{"pwd", "otp"}}}, 0, ok},
+		"old":                    {", max_age: 23h", behavior{claims: object{"auth_time": time.Now().Unix() - 86400}}, 401, "older than"},
+		"recent":                 {", max_age: 23h", behavior{claims: object{"auth_time": time.Now().Unix()}}, 0, ok},
+		"no auth_time":           {", max_age: 23h", behavior{}, 401, "no claim auth_time"},
 	} {
 		m.define(tc.settings)
 		m.behave(tc.behavior)
@@ -178,7 +183,7 @@ func TestProviderDifferences(t *testing.T) {
 		t.Errorf("the request is %v, want max_age and acr_values", asked)
 	}
 	plan := must2(m.as(t, odb.Admin).Plan(t.Context(), client.PlanRequest{Documents: documents(m.yaml(byMail + `, params: {acr_values: mfa, max_age: "60"}`))}))(t)
-	if len(plan.Warnings) != 3 {
+	if len(plan.Warnings) != 2 {
 		t.Errorf("the warnings are %q, want one for each unenforced claim", plan.Warnings)
 	}
 }

@@ -222,10 +222,9 @@ func identityWarnings(name string, spec json.RawMessage, after configuration) []
 // unenforcedClaimWarnings reports what an identity provider's definition relies on without checking it.
 func unenforcedClaimWarnings(name string, spec json.RawMessage) (all []api.FieldWarning) {
 	var p struct {
-		Params      map[string]string
-		Required    map[string]string `json:"required_claims"`
-		MaxAge      any               `json:"max_age"`
-		GroupsClaim string            `json:"groups_claim"`
+		Params   map[string]string
+		Required map[string]string `json:"required_claims"`
+		MaxAge   any               `json:"max_age"`
 	}
 	if json.Unmarshal(spec, &p) != nil {
 		return nil
@@ -235,9 +234,6 @@ func unenforcedClaimWarnings(name string, spec json.RawMessage) (all []api.Field
 	}
 	if p.Params["max_age"] != "" && p.MaxAge == nil {
 		all = append(all, warnAt("/max_age", "identity "+name+": params.max_age is only a request; set max_age to enforce it")...)
-	}
-	if p.GroupsClaim == "email" && p.Required["email_verified"] == "" {
-		all = append(all, warnAt("/required_claims", "identity "+name+`: an address grants its role even if the provider does not say that it is verified; set required_claims.email_verified to "true"`)...)
 	}
 	return all
 }

@@ -132,8 +132,8 @@ func (c *oidcClient) user(ctx context.Context, token claims, accessToken string,
 	}
 	groups := source.values(c.GroupsClaim)
 	if c.GroupsClaim == "email" {
-		if token.has("email_verified", "false") || info.has("email_verified", "false") {
-			return user, reject("the provider has not verified the user's email address")
+		if err := c.checkVerified(groups, token, info); err != nil {
+			return user, err
 		}
 		// Only hd shows membership: a private Google account can have an address in any domain.
 		groups = slices.DeleteFunc(groups, func(address string) bool { return strings.HasPrefix(address, "@") })
@@ -148,6 +148,31 @@ func (c *oidcClient) user(ctx context.Context, token claims, accessToken string,
 	return user, nil
 }
 
+// checkVerified rejects addresses that grant a role unless the provider says that it has verified them.
+func (c *oidcClient) checkVerified(addresses []string, token, info claims) error {
+	verifies := func(source claims) bool {
+		return source.has("email_verified", "true") && slices.Equal(source.values("email"), addresses)
+	}
+	switch {
+	case token.has("email_verified", "false") || info.has("email_verified", "false"):
+		return reject("the provider has not verified the user's email address")
+	case len(addresses) == 0 || c.AllowUnverifiedEmail || verifies(token) || verifies(info):
+		return nil
+	}
+	return reject("the provider does not say that the user's email address is verified; have it send the claim email_verified, or set allow_unverified_email if users cannot choose their address")
+}
+
+// missingRoleClaim returns the name of a claim that decides the role and that the ID token lacks, or "".
+func (c *oidcClient) missingRoleClaim(token claims) string {
+	switch {
+	case token.find(c.GroupsClaim) == nil:
+		return c.GroupsClaim
+	case c.GroupsClaim == "email" && !c.AllowUnverifiedEmail && token.find("email_verified") == nil:
+		return "email_verified"
+	}
+	return ""
+}
+
 func (c *oidcClient) userName(token, info claims) (name string) {
 	for _, claim := range []string{c.UserClaim, "email", "upn"} {
 		name = cmp.Or(name, token.text(claim), info.text(claim))
@@ -155,11 +180,11 @@ func (c *oidcClient) userName(token, info claims) (name string) {
 	return name
 }
 
-// missingClaims reads the user info if the ID token lacks the groups or the name. It ignores a failure that affects
+// missingClaims reads the user info if the ID token lacks a claim for the role or the name. It ignores a failure that affects
 // neither the role nor whether an account gets a readable name.
 func (c *oidcClient) missingClaims(ctx context.Context, token claims, accessToken string, needsName bool) (claims, error) {
-	hasGroups := token.find(c.GroupsClaim) != nil
-	if hasGroups && token.text(c.UserClaim) != "" || !c.UserInfo || c.provider.UserInfoEndpoint() == "" {
+	missing := c.missingRoleClaim(token)
+	if missing == "" && token.text(c.UserClaim) != "" || !c.UserInfo || c.provider.UserInfoEndpoint() == "" {
 		return nil, nil
 	}
 	info, err := c.userInfo(ctx, accessToken, token.text("sub"))
@@ -169,9 +194,9 @@ func (c *oidcClient) missingClaims(ctx context.Context, token claims, accessToke
 	status, _ := errors.AsType[statusError](err)
 	temporary := status == 0 || status == http.StatusTooManyRequests || status >= http.StatusInternalServerError
 	switch {
-	case !hasGroups && status == http.StatusUnauthorized: // the access token is new, so a retry cannot help
-		return nil, reject("the ID token has no claim %q, and the provider denies access to the user info; ask an administrator to check your groups", c.GroupsClaim)
-	case !hasGroups, temporary && needsName && c.userName(token, nil) == "":
+	case missing != "" && status == http.StatusUnauthorized: // the access token is new, so a retry cannot help
+		return nil, reject("the ID token has no claim %q, and the provider denies access to the user info; ask an administrator to check your groups", missing)
+	case missing != "", temporary && needsName && c.userName(token, nil) == "":
 		return nil, err
 	}
 	return nil, nil
