@@ -1,6 +1,8 @@
 package changeset
 
 import (
+	"cmp"
+	"encoding/json"
 	"net/http"
 
 	"signalbox.internal/node/api"
@@ -22,7 +24,8 @@ func MayChangeKind(c *endpoint.Call, kind string) error {
 	return nil
 }
 
-// MayChangeProtected checks that the caller may make changes that affect protected definitions.
+// MayChangeProtected checks that the caller may make changes that affect protected definitions, or who may
+// read message content.
 func (w *Writer) MayChangeProtected(c *endpoint.Call, changes []odb.Change) error {
 	if c.Caller.Role == odb.Admin {
 		return nil
@@ -40,7 +43,42 @@ func (w *Writer) MayChangeProtected(c *endpoint.Call, changes []odb.Change) erro
 			return denyChange(c, change.Key()+", which "+user+" uses,")
 		}
 	}
+	if changesReadRole(snap, changes) {
+		return denyChange(c, "messages.read_role")
+	}
 	return nil
+}
+
+// changesReadRole reports whether another role may read message content after the changes. Deleting the
+// monitoring definition restores the default. The field is a choice, so it cannot be bound to a variable.
+func changesReadRole(snap *odb.Snapshot, changes []odb.Change) bool {
+	current := odb.MonitoringOf(snap).Messages.ReadRole
+	byDefault := odb.MonitoringOf(new(odb.Snapshot)).Messages.ReadRole
+	deleted, written := false, false
+	for _, change := range changes {
+		switch {
+		case change.Kind != "monitoring":
+		case change.Op == odb.Delete:
+			deleted = true
+		case change.Spec != nil:
+			written = true
+			if cmp.Or(readRoleIn(change.Spec), byDefault) != current {
+				return true
+			}
+		}
+	}
+	return deleted && !written && current != byDefault
+}
+
+// readRoleIn returns the role that a monitoring spec names, or "". The spec's variables need not exist yet.
+func readRoleIn(spec json.RawMessage) string {
+	var monitoring struct {
+		Messages struct {
+			ReadRole string `json:"read_role"`
+		} `json:"messages"`
+	}
+	_ = json.Unmarshal(spec, &monitoring) // the ODB rejects an invalid spec
+	return monitoring.Messages.ReadRole
 }
 
 // mayPlan rejects plaintext secrets of protected kinds from other roles, because a plan without
