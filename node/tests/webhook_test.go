@@ -41,11 +41,11 @@ spec: {url: %q, allow: [127.0.0.0/8], security: ours}
 ---
 kind: channel
 name: sync
-spec: {method: POST, path: "/sync/{any}", params: separate, service: hook.book, security: [shop]}
+spec: {method: POST, path: "/sync/{any}", service: hook.book, security: [shop]}
 ---
 kind: channel
 name: async
-spec: {method: POST, path: "/async/{any}", params: separate, service: hook.book, security: [shop], async: true}
+spec: {method: POST, path: "/async/{any}", service: hook.book, security: [shop], async: true}
 `
 
 func standardSignature(key, id, timestamp, body string) string {

@@ -11,7 +11,7 @@ import { Loading } from '../ui/states'
 import { plainSpec } from '../values/binding'
 import './activity.css'
 import { useTrafficURLs } from './address'
-import { type ChannelSpec, curlOf, type SecuritySpec } from './curl'
+import { type ChannelSpec, curlOf, type SecuritySpec, withParams } from './curl'
 
 /** The URL of an HTTP channel and a curl command that calls it. It renders nothing for other channels. */
 export function Endpoint({ cluster, name, fromFile = false }: { cluster: Cluster; name: string; fromFile?: boolean | undefined }) {
@@ -57,14 +57,14 @@ function Curl({ cluster, channel, base, fromFile }: RequestProps) {
     queryFn: ({ signal }) => api.showService(cluster.id, { name: channel.service ?? '' }, { signal }),
   })
   const credentials = useQueries({
-    queries: (channel.security ?? []).slice(0, 5).map((name) => ({
+    queries: (channel.security ?? []).slice(0, 20).map((name) => ({
       queryKey: ['c', cluster.id, 'endpoint-security', name],
       queryFn: async ({ signal }: { signal: AbortSignal }) => plainSpec(await api.showDefinition(cluster.id, { kind: 'security', name }, { signal })) as SecuritySpec,
     })),
   })
   if (service.isPending || credentials.some((one) => one.isPending)) return <Loading />
   const security = (credentials.find((one) => one.data && one.data.enabled !== false) ?? credentials[0])?.data
-  const { command, variables, incomplete } = curlOf(base, channel, service.data?.input, security, fromFile)
+  const { command, variables, incomplete } = curlOf(base, withParams(channel, credentials.map((one) => one.data)), service.data?.input, security, fromFile)
   return (
     <>
       <div className="command">

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Node } from '../../api/types'
 import { trafficURLs } from './address'
-import { type ChannelSpec, curlOf, type SecuritySpec } from './curl'
+import { type ChannelSpec, curlOf, type SecuritySpec, withParams } from './curl'
 import { exampleOf } from './example'
 
 const object = (properties: Record<string, unknown>) => ({ type: 'object', properties, required: Object.keys(properties) })
@@ -56,4 +56,11 @@ it('calls curl.exe in one line on Windows', () => {
   const agent = vi.spyOn(navigator, 'userAgent', 'get').mockReturnValue('Windows NT 10.0')
   onTestFinished(() => agent.mockRestore())
   expect(curlOf('http://h', { path: '/o' }, undefined, { username: 'a$b' }).command).toBe('curl.exe http://h/o -u "a`$b:$PASSWORD"')
+})
+
+test('a signed channel takes no input from its URL, unless it is set to merge', () => {
+  const security = [{ type: 'basic' }, { type: 'hmac' }]
+  expect(withParams({}, security).params).toBe('separate')
+  expect(withParams({ params: 'merge' }, security).params).toBe('merge')
+  expect(withParams({}, [{ type: 'basic' }]).params).toBeUndefined()
 })

@@ -50,6 +50,12 @@ interface Curl {
 
 const bodyFile: Option = ['--data-binary', '@', 'FILE']
 
+/** Resolves `params: auto`, as the node does, given all of the channel's security definitions. */
+export function withParams(channel: ChannelSpec, security: readonly (SecuritySpec | undefined)[]): ChannelSpec {
+  const isSigned = (channel.params ?? 'auto') === 'auto' && security.some((one) => one?.type === 'hmac')
+  return isSigned ? { ...channel, params: 'separate' } : channel
+}
+
 /** `input` is the JSON Schema of the service's input. */
 function exampleRequest(channel: ChannelSpec, input: unknown) {
   const { method: declared = 'GET', body = 'auto' } = channel

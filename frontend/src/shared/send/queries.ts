@@ -1,6 +1,6 @@
 import { useQuery, type UseQueryResult } from '@tanstack/react-query'
 import * as api from '../../api/operations'
-import type { ChannelSpec, SecuritySpec } from '../activity/curl'
+import { type ChannelSpec, type SecuritySpec, withParams } from '../activity/curl'
 import { plainSpec } from '../values/binding'
 
 export interface Destination {
@@ -12,10 +12,14 @@ export interface Destination {
 
 const readSpec = async (cluster: string, kind: string, name: string, signal: AbortSignal) => plainSpec(await api.showDefinition(cluster, { kind, name }, { signal }))
 
+const readAllSecurity = (cluster: string, { security = [] }: ChannelSpec, signal: AbortSignal): Promise<Destination['security']> =>
+  Promise.all(security.slice(0, 20).map(async (name) => ({ ...(await readSpec(cluster, 'security', name, signal) as SecuritySpec), name })))
+
+const isEnabled = (one: SecuritySpec) => one.enabled !== false
+
 /** The enabled security definitions of a channel. */
-export async function readSecurity(cluster: string, { security = [] }: ChannelSpec, signal: AbortSignal): Promise<Destination['security']> {
-  const all = await Promise.all(security.slice(0, 20).map(async (name) => ({ ...(await readSpec(cluster, 'security', name, signal) as SecuritySpec), name })))
-  return all.filter((one) => one.enabled !== false)
+export async function readSecurity(cluster: string, channel: ChannelSpec, signal: AbortSignal): Promise<Destination['security']> {
+  return (await readAllSecurity(cluster, channel, signal)).filter(isEnabled)
 }
 
 /** A channel with what its example and its credential need. */
@@ -26,6 +30,7 @@ export const useDestination = (cluster: string, channel: string): UseQueryResult
       const spec = await readSpec(cluster, 'channel', channel, signal) as ChannelSpec
       // The service only provides the example.
       const service = spec.service === undefined ? undefined : await api.showService(cluster, { name: spec.service }, { signal }).catch(() => undefined)
-      return { spec, input: service?.input, security: await readSecurity(cluster, spec, signal) }
+      const security = await readAllSecurity(cluster, spec, signal)
+      return { spec: withParams(spec, security), input: service?.input, security: security.filter(isEnabled) }
     },
   })

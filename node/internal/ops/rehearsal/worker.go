@@ -230,9 +230,9 @@ func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) t
 	arrival := trial.Arrival{Time: sample.Time, XMLResponse: sample.HasXMLResponse(before)}
 	result := w.trial.Compare(ctx, arrival, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
 		if proposed {
-			return w.cfg.Samples.Replay(ctx, sample, after, services, run)
+			return w.cfg.Samples.Replay(ctx, sample, samples.Version{Spec: after, Config: w.change.After}, services, run)
 		}
-		return w.cfg.Samples.Replay(ctx, sample, before, services, run)
+		return w.cfg.Samples.Replay(ctx, sample, samples.Version{Spec: before, Config: w.change.Before}, services, run)
 	})
 	if result.Err != nil && ctx.Err() == nil {
 		result.Reason = samples.ReasonOf(result.Err)

@@ -42,6 +42,7 @@ type endpoint struct {
 
 	definition odb.Named[*odb.ChannelSpec]
 	paramNames []string // of params
+	merges     bool     // see [payload.MergesParams]
 
 	toldLarge atomic.Int64 // when the log last told of a body that is too large, in Unix seconds
 	lastCall  atomic.Int64 // of the last request or WebSocket message, in Unix seconds
@@ -54,16 +55,16 @@ type param struct {
 	rest bool
 }
 
-// newEndpoint makes an endpoint from a definition. prev, when not nil, is the same
+// newEndpoint makes an endpoint from a definition of snap. prev, when not nil, is the same
 // channel as it was: an unchanged rate limit goes on counting.
-func newEndpoint(d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, error) {
+func newEndpoint(snap *odb.Snapshot, d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, error) {
 	pattern, err := odb.ParsePattern(d.S.Path)
 	if err != nil {
 		return nil, err
 	}
 	e := &endpoint{
 		id: d.ID, name: d.Name, raw: d.Spec, definition: d, spec: d.S, pattern: pattern, method: d.S.Method,
-		maxBody: int64(d.S.MaxBody), timeout: d.S.Timeout.Std(), cors: newCORS(d.S),
+		maxBody: int64(d.S.MaxBody), timeout: d.S.Timeout.Std(), cors: newCORS(d.S), merges: payload.MergesParams(snap, d.S),
 	}
 	if prev != nil {
 		e.lastCall.Store(prev.lastCall.Load())

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/soap"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/traffic/mcp"
@@ -154,8 +155,8 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 		}
 		prev := old.byID[d.ID]
 		e, err := prev, error(nil)
-		if prev == nil || prev.name != d.Name || !bytes.Equal(prev.raw, d.Spec) {
-			e, err = newEndpoint(d, prev)
+		if prev == nil || prev.name != d.Name || !bytes.Equal(prev.raw, d.Spec) || prev.merges != payload.MergesParams(snap, d.S) {
+			e, err = newEndpoint(snap, d, prev)
 			if err == nil && d.S.Body == odb.BodyMCP {
 				e.mcp = mcp.NewServer(&m.mcp, d)
 			}

@@ -11,8 +11,6 @@ import (
 	"signalbox.internal/node/library"
 )
 
-const paramsSeparate = "separate"
-
 // query is the decoded query of a request, its names in the order of their first
 // appearance.
 type query struct {
@@ -66,7 +64,7 @@ func parseQuery(raw string) (q *query, fault string) {
 }
 
 // merges reports whether parameters become fields of the input.
-func (x *exchange) merges() bool { return x.e.spec.Params != paramsSeparate }
+func (x *exchange) merges() bool { return x.e.merges }
 
 // merge puts the query and path parameters into the object.
 func (x *exchange) merge(o *library.Object, q *query) {

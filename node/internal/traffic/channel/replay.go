@@ -26,12 +26,12 @@ type Replayer struct {
 	root node
 }
 
-// NewReplayer returns the Replayer for a definition, which need not be active.
-func (m *Manager) NewReplayer(d odb.Named[*odb.ChannelSpec]) (*Replayer, error) {
+// NewReplayer returns the Replayer for a definition of snap, which need not be active.
+func (m *Manager) NewReplayer(snap *odb.Snapshot, d odb.Named[*odb.ChannelSpec]) (*Replayer, error) {
 	spec := *d.S
 	spec.SOAP.UsernameToken = odb.TokenNone // samples have none
 	d.S = &spec
-	e, err := newEndpoint(d, nil)
+	e, err := newEndpoint(snap, d, nil)
 	if err != nil {
 		return nil, err
 	}

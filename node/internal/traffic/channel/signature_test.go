@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -147,4 +148,40 @@ func TestSignatureCost(t *testing.T) {
 	}
 	slices.Sort(costs)
 	testkit.Report(t, testkit.Measured("throughput lost to signature verification", costs[3], "%").Under(20).Target(10))
+}
+
+func TestUnsignedParametersDoNotReachTheInput(t *testing.T) {
+	t.Parallel()
+	const body, merged = `{"n":1}`, `{"n":1,"refund":"true","shop":"north"}`
+	key := define("security", "hub", `{"type":"apikey","header":"X-Key","key":{"ref":"env:KEY"}}`)
+	for params, whenSigned := range map[string]string{"": body, `,"params":"merge"`: merged} {
+		hook := ch("c", `"method":"POST","path":"/{shop}","service":"input","security":["hub"]`+params)
+		r := newRig(t, []service.Service{input}, hub, hook)
+		wantInput := func(want string, headers ...string) {
+			t.Helper()
+			got := r.do("POST", "/north?refund=true", body, append(headers, "Content-Type", "application/json")...)
+			var fields map[string]any
+			_ = json.Unmarshal([]byte(got.body), &fields)
+			if sorted, _ := json.Marshal(fields); string(sorted) != want {
+				t.Errorf("with %q and %s, got %d %s, want %s", params, headers[0], got.status, got.body, want)
+			}
+		}
+		wantInput(whenSigned, hubHeader, hubSignature(body))
+		r.reconfigure(t, key, hook) // the channel itself is unchanged
+		wantInput(merged, "X-Key", "s3cret-s3cret")
+		r.reconfigure(t, hub, hook)
+		wantInput(whenSigned, hubHeader, hubSignature(body))
+	}
+}
+
+// reconfigure replaces all definitions.
+func (r *rig) reconfigure(t *testing.T, defs ...odb.Definition) {
+	t.Helper()
+	snap, err := odb.NewSnapshot(2, defs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range append(r.security.Apply(t.Context(), snap), r.channels.Apply(t.Context(), snap)...) {
+		t.Fatalf("problem: %+v", p)
+	}
 }

@@ -95,7 +95,7 @@ func (s *Sender) setCallInput(c *service.Call, r *messagelog.Entry, input []byte
 	c.Service, m.DefaultCharset = spec.Service, connector.DefaultCharset(spec)
 	info, _ := s.Services.Get(spec.Service)
 	var merge func(*library.Object)
-	if h := c.HTTP; h != nil && spec.Params != "separate" && len(h.Query)+len(h.Params) > 0 {
+	if h := c.HTTP; h != nil && len(h.Query)+len(h.Params) > 0 && payload.MergesParams(s.Snapshot(), spec) {
 		p := payload.Params{QueryNames: slices.Sorted(maps.Keys(h.Query)), Query: h.Query, PathNames: slices.Sorted(maps.Keys(h.Params)), Path: h.Params}
 		merge = func(o *library.Object) { p.Merge(o, rules.Shape(info.Input)) }
 	}

@@ -20,7 +20,7 @@ const (
 // path parameters. input is a reference to the service's input schema and may be nil.
 func (g *generator) addRequest(operation object, r route, path odb.Pattern, input object) {
 	rest := g.schemas.resolve(input) // the part of the input that parameters do not provide
-	merges := r.S.Params != "separate" && payload.FormatOf(r.S.Body).Object && (isObject(rest) || rest["type"] == nil)
+	merges := payload.MergesParams(g.snap, r.S) && payload.FormatOf(r.S.Body).Object && (isObject(rest) || rest["type"] == nil)
 	var parameters []object
 	take := func(name string) (schema any) {
 		if schema = propertiesOf(rest)[name]; !merges || schema == nil {

@@ -14,24 +14,30 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Replay builds the calls that a channel with spec and services would make for a sample, and passes each to run,
+// Version is a channel's spec with its configuration, whose security definitions affect its input.
+type Version struct {
+	Spec   *odb.ChannelSpec
+	Config *odb.Snapshot
+}
+
+// Replay builds the calls that a version of a channel and services would make for a sample, and passes each to run,
 // in order. Only file.batch gives more than one. Every replay of a sample has the same identity and
 // times. The call and its blobs are valid until run returns. Replay changes no counter, log or source.
 //
-// invalid is set, and no further call follows, if spec cannot decode the input. Replay does not check
+// invalid is set, and no further call follows, if the channel cannot decode the input. Replay does not check
 // c.Input against the service's schema; the invoker does. An error means that the sample is not rehearsed,
 // even if run was called; see [ReasonOf].
-func (s *Source) Replay(ctx context.Context, sample Sample, spec *odb.ChannelSpec, services Services, run func(ctx context.Context, c *service.Call, invalid error)) error {
+func (s *Source) Replay(ctx context.Context, sample Sample, v Version, services Services, run func(ctx context.Context, c *service.Call, invalid error)) error {
 	if sample.Reason != "" {
 		return &Error{Reason: sample.Reason}
 	}
-	d := sample.list.channel
+	d, spec := sample.list.channel, v.Spec
 	if sample.transport() != spec.Transport {
 		return &Error{Reason: rehearsals.ReasonSetting, Detail: "transport"}
 	}
 	d.S = spec
 	if spec.Transport == odb.TransportHTTP {
-		replayer, err := s.replayerOf(sample.list, d)
+		replayer, err := s.replayerOf(sample.list, d, v)
 		if err != nil {
 			return err
 		}
@@ -61,14 +67,14 @@ func (s Sample) transport() string {
 }
 
 // replayerOf returns the Replayer for a version of an HTTP channel.
-func (s *Source) replayerOf(l *listing, d odb.Named[*odb.ChannelSpec]) (*channel.Replayer, error) {
-	cached, _ := l.replayers.Load(d.S)
+func (s *Source) replayerOf(l *listing, d odb.Named[*odb.ChannelSpec], v Version) (*channel.Replayer, error) {
+	cached, _ := l.replayers.Load(v)
 	if r, ok := cached.(*channel.Replayer); ok {
 		return r, nil
 	}
-	r, err := s.cfg.Channels.NewReplayer(d)
+	r, err := s.cfg.Channels.NewReplayer(v.Config, d)
 	if err == nil {
-		l.replayers.Store(d.S, r)
+		l.replayers.Store(v, r)
 	}
 	return r, err
 }

@@ -164,7 +164,8 @@ func (r *rig) wantReason(want string) {
 
 // replay describes the calls of a sample under a spec, or why there are none.
 func (r *rig) replay(s samples.Sample, spec string) (calls []string) {
-	proposed, _ := odb.Find[*odb.ChannelSpec](r.snapshotOf(spec), "channel", "orders")
+	proposed := samples.Version{Config: r.snapshotOf(spec)}
+	proposed.Spec, _ = odb.Find[*odb.ChannelSpec](proposed.Config, "channel", "orders")
 	err := r.Replay(r.t.Context(), s, proposed, r.registry, func(_ context.Context, c *service.Call, invalid error) {
 		if invalid != nil {
 			calls = append(calls, "invalid: "+invalid.Error())

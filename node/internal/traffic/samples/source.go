@@ -73,7 +73,7 @@ func (s Sample) HasXMLResponse(spec *odb.ChannelSpec) bool {
 // listing is what the samples of one call of [Source.List] share.
 type listing struct {
 	channel   odb.Named[*odb.ChannelSpec]
-	replayers sync.Map // *odb.ChannelSpec to *channel.Replayer, because loading a WSDL is slow
+	replayers sync.Map // [Version] to *channel.Replayer, because loading a WSDL is slow
 }
 
 // Error is the reason why a sample cannot be replayed.
