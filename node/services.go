@@ -111,6 +111,9 @@ func (n *Node) openStores() {
 		AdmitEncryption: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.EncryptedOutcomes, "the record")
 		},
+		AdmitResults: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.SafeDefaults, "the result")
+		},
 		AdmitMails: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.MailOutcomes, "the record")
 		},

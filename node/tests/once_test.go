@@ -212,3 +212,19 @@ export const lost = service({ name: "lost", handle(ctx, key: string) {
 		}
 	}
 }
+
+func TestEncryptedResultSurvivesARestore(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	n, _ := lived(t, nodetest.Options{})
+	n.Deploy("pay", `import { service } from "@signalbox/sdk";
+export const pay = service({ name: "pay", handle: (ctx) => ctx.once("invoice/1", () => "receipt " + ctx.cid) });`)
+	receipt := func(n *nodetest.Node) string {
+		return string(kittest.Must(n.API.Invoke(t.Context(), "pay", nil, ""))(t).Body)
+	}
+	want := receipt(n)
+	file, _ := backUp(t, n)
+	if got := receipt(restoreFrom(t, file, "", new(logText))); got != want {
+		t.Errorf("after the restore, the result is %s, want %s", got, want)
+	}
+}

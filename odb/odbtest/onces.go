@@ -98,7 +98,7 @@ func oncesRefused(_ *testing.T, w *world) {
 	}
 	_, err := w.BeginOnce(w.ctx(), "k", "", 0, false)
 	w.refused(err, odb.Invalid, "/holder", "/ttl")
-	large := odb.Once{Key: "k", Holder: "h", Answer: make([]byte, odb.MaxOnceAnswer+1)}
+	large := odb.Once{Key: "k", Holder: "h", Answer: make([]byte, 2*odb.MaxOnceAnswer)}
 	w.refused(w.EndOnce(w.ctx(), large, time.Minute), odb.Invalid, "/answer")
 	w.refused(w.EndOnce(w.ctx(), odb.Once{Key: "never begun", Holder: "h"}, time.Minute), odb.Conflict)
 }

@@ -8,6 +8,9 @@ import (
 	"signalbox.internal/odb"
 )
 
+// maxStoredAnswer holds the largest answer after its caller has encrypted it and encoded it in Base64.
+const maxStoredAnswer = odb.MaxOnceAnswer * 3 / 2
+
 // BeginOnce gives work to a holder unless it was done or somebody is at it; see [odb.Onces].
 func (db *DB) BeginOnce(ctx context.Context, key, holder string, ttl time.Duration, again bool) (odb.Once, error) {
 	const op = "begin once"
@@ -62,8 +65,8 @@ func checkOnce(op string, o odb.Once, ttl time.Duration) error {
 	if ttl < time.Millisecond {
 		faults.Add("/ttl", "must be at least 1ms, got %s", ttl)
 	}
-	if len(o.Answer) > odb.MaxOnceAnswer {
-		faults.Add("/answer", "is too large: %d bytes, the limit is %d", len(o.Answer), odb.MaxOnceAnswer)
+	if len(o.Answer) > maxStoredAnswer {
+		faults.Add("/answer", "is too large: %d bytes, the limit is %d", len(o.Answer), maxStoredAnswer)
 	}
 	return faults.Err(op, o.Key)
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -26,7 +27,9 @@ func TestEveryWarningHasACause(t *testing.T) {
 			t.Errorf("the warning %q has the cause %+v, want %s", r.Warning, r.Cause, want)
 		}
 	}
-	r := l.describe(odb.Once{Key: "k", State: odb.OnceDone, Answer: []byte(`{"status":503,"headers":{}}`)})
+	stored, err := l.Encrypted(t.Context(), odb.Once{Key: "k", State: odb.OnceDone, Answer: []byte(`{"status":503,"headers":{}}`)})
+	mustSucceed(t, err)
+	r := l.show(t.Context(), stored, content.Permission{})
 	if want := base.NewCause(base.CauseRetryableResult, "status", "503"); !reflect.DeepEqual(r.Cause, want) {
 		t.Errorf("a stored 503 has the cause %+v", r.Cause)
 	}

@@ -85,6 +85,9 @@ func (l *Ledger) channelName(id string) string {
 // show is [Ledger.describe] with the business keys and, if p grants them, the written values.
 func (l *Ledger) show(ctx context.Context, o odb.Once, p content.Permission) api.OnceRecord {
 	r := l.describe(o)
+	if result, _ := l.decryptResult(ctx, o); result != nil { //nolint:errcheck // then it has no warning
+		r.Warning, r.Cause = resultWarning(result)
+	}
 	d := detailsOf(o)
 	l.decrypt(ctx, &d)
 	d.extractWrites()

@@ -84,7 +84,7 @@ func (l *Ledger) replaceResult(ctx context.Context, o odb.Once, result []byte) (
 	changes := []odb.OnceChange{{From: &o, To: to}}
 	if err := l.scan(ctx, retainedKey(o.Key, ""), "", func(retained odb.Once) bool {
 		d, corrected := detailsOf(retained), retained
-		d.Result = result
+		d.storedResult = storedResult{Result: result}
 		corrected.Answer = d.encode()
 		out.waiting, changes = append(out.waiting, d.Messages...), append(changes, odb.OnceChange{From: &retained, To: corrected})
 		return true
@@ -120,7 +120,7 @@ func (l *Ledger) Release(ctx context.Context, in api.OnceDecision) (Decision, er
 // release releases o and the retained copies of its result. err is NotFound if only copies can exist.
 func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, err error) (Decision, error) {
 	const op = "release"
-	out, results := Decision{Record: l.describe(o), ledger: l, key: in.Key, waiting: detailsOf(o).Messages}, [][]byte{}
+	out, results := Decision{Record: l.describe(o), ledger: l, key: in.Key, waiting: detailsOf(o).Messages}, []odb.Once{}
 	changes, writesErr := l.writesOf(ctx, op, in.Key)
 	if writesErr != nil {
 		return Decision{}, writesErr
@@ -141,13 +141,13 @@ func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, e
 		changes = append(changes, odb.OnceChange{From: &o, To: to})
 	}
 	if o.State == odb.OnceDone {
-		results = append(results, o.Answer)
+		results = append(results, o)
 	}
 	if o.State != odb.OnceLost { // otherwise, any copy is of an earlier operation with this key
 		if err := l.scan(ctx, retainedKey(in.Key, ""), "", func(retained odb.Once) bool {
 			d, c := detailsOf(retained), deletion(retained)
 			c.From = &retained
-			out.waiting, results, changes = append(out.waiting, d.Messages...), append(results, d.Result), append(changes, c)
+			out.waiting, results, changes = append(out.waiting, d.Messages...), append(results, retained), append(changes, c)
 			return true
 		}); err != nil {
 			return Decision{}, err
@@ -156,7 +156,11 @@ func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, e
 	if len(changes) == 0 {
 		return Decision{}, err
 	}
-	if !in.Force && (strings.HasPrefix(out.Record.Version, decidedMark) || slices.ContainsFunc(results, func(r []byte) bool { return ResultWarning(r) == "" })) {
+	isFinal := func(o odb.Once) bool {
+		result, err := l.decryptResult(ctx, o)
+		return err != nil || ResultWarning(result) == ""
+	}
+	if !in.Force && (strings.HasPrefix(out.Record.Version, decidedMark) || slices.ContainsFunc(results, isFinal)) {
 		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "it has already completed, or another operator has settled or released it; use --force only if it must run again")
 	}
 	return out, l.commit(ctx, op, in, o, changes)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"sync/atomic"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/security"
@@ -78,17 +79,22 @@ func (l *Ledger) encrypt(o odb.Once, d details) (odb.Once, error) {
 
 // admitEncryption reports whether every member can read encrypted records. The error means that this is unknown.
 func (l *Ledger) admitEncryption(ctx context.Context) (bool, error) {
-	if l.encrypts.Load() {
+	return admitOnce(ctx, &l.encrypts, l.cfg.AdmitEncryption)
+}
+
+// admitOnce asks a gate until it has admitted a format, and remembers that.
+func admitOnce(ctx context.Context, admitted *atomic.Bool, gate func(context.Context) error) (bool, error) {
+	if admitted.Load() {
 		return true, nil
 	}
-	err := l.cfg.AdmitEncryption(ctx)
+	err := gate(ctx)
 	if odb.KindOf(err) == odb.Invalid {
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
-	l.encrypts.Store(true)
+	admitted.Store(true)
 	return true, nil
 }
 
@@ -97,6 +103,9 @@ func (l *Ledger) admitEncryption(ctx context.Context) (bool, error) {
 func (l *Ledger) Encrypted(ctx context.Context, o odb.Once) (odb.Once, error) {
 	if o.State == "" {
 		o.Answer = nil // a replicated ODB logs the whole change
+	}
+	if resultOf(o).isConfidential() {
+		return l.withCurrentResult(ctx, o)
 	}
 	if !mayBeConfidential(o) {
 		return o, nil
@@ -124,6 +133,11 @@ func (l *Ledger) Encrypted(ctx context.Context, o odb.Once) (odb.Once, error) {
 
 // encryptedLocally is [Ledger.Encrypted] for the outbox. It needs no ODB, and never loses a record.
 func (l *Ledger) encryptedLocally(o odb.Once) odb.Once {
+	if r := resultOf(o); r.Result != nil && r.isConfidential() && l.encryptsResults.Load() {
+		o, err := l.encryptResult(o, r.Result)
+		l.outbox.report(err)
+		return o
+	}
 	if !l.encrypts.Load() || !mayBeConfidential(o) {
 		return o
 	}

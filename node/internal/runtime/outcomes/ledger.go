@@ -36,6 +36,7 @@ type Config struct {
 
 	Cipher          Cipher
 	AdmitEncryption func(context.Context) error          // the error is Invalid while a member cannot read encrypted records
+	AdmitResults    func(context.Context) error          // likewise for encrypted results of ctx.once
 	ContentRule     func(channel string) api.ContentRule // also for a job, or for "" if there is neither
 
 	AdmitMails func(context.Context) error // the error is Invalid while a member cannot read the records of mails; nil: they get none
@@ -57,6 +58,8 @@ type Ledger struct {
 	active     sync.Map    // the keys and origins of the device writes of running calls
 
 	recordsMails atomic.Bool // every member can read the records of mails
+
+	encryptsResults atomic.Bool // every member can read encrypted results
 }
 
 // New returns a ledger.
@@ -86,8 +89,9 @@ func (l *Ledger) Run(ctx context.Context) error {
 			_, err := l.get(ctx, ReservedPrefix)
 			l.bypassODB.Store(err != nil)
 		}
-		_, _ = l.admitEncryption(ctx) // the outbox needs the result when the ODB is unavailable
-		_ = l.admitMails(ctx)         // likewise
+		_, _ = l.admitEncryption(ctx)                                 // the outbox needs the result when the ODB is unavailable
+		_, _ = admitOnce(ctx, &l.encryptsResults, l.cfg.AdmitResults) // likewise
+		_ = l.admitMails(ctx)                                         // likewise
 		l.outbox.flush(func(c odb.OnceChange) error { return l.change(ctx, c) })
 		backoff.Sleep(ctx, time.Second)
 	}

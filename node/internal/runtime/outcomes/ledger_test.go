@@ -33,7 +33,7 @@ func newLedger(db Store, dir string) *Ledger {
 	admit := func(context.Context) error { return nil }
 	return New(Config{
 		Node: "n", Dir: dir, Store: db, Now: time.Now, Log: slog.New(slog.DiscardHandler), Admit: admit,
-		Cipher: durable.New(durable.Config{Ring: sharedRing()}), AdmitEncryption: admit,
+		Cipher: durable.New(durable.Config{Ring: sharedRing()}), AdmitEncryption: admit, AdmitResults: admit,
 		ContentRule: func(string) api.ContentRule { return api.ContentRule{} },
 	})
 }
@@ -200,8 +200,5 @@ func TestResultCanBeCorrected(t *testing.T) {
 	if d, err := l.Settle(ctx, in); err != nil || len(d.waiting) != 1 {
 		t.Fatalf("%d messages continue: %v", len(d.waiting), err)
 	}
-	stored, _ := l.get(ctx, "k")
-	if retained, _, err := tracker.Retained(ctx, "k"); string(retained) != "2" || string(stored.Answer) != "2" {
-		t.Errorf("stored %s and retained %s: %v", stored.Answer, retained, err)
-	}
+	wantResult(t, l, "k", "2")
 }

@@ -79,6 +79,7 @@ const maxSource = 200
 type details struct {
 	progress
 	confidential
+	storedResult // of a message's copy
 
 	Encrypted []byte `json:"encrypted,omitempty"` // replaces the confidential part
 
@@ -89,7 +90,6 @@ type details struct {
 	Origin     string        `json:"origin,omitempty"`  // with Content: the identity that the key is derived from
 	Keep       time.Duration `json:"keep,omitempty"`
 	Messages   []messageRef  `json:"messages,omitempty"`
-	Result     []byte        `json:"result,omitempty"`
 
 	Mail *mailProgress `json:"mail,omitempty"`
 
@@ -155,7 +155,7 @@ func retainedKey(key, identity string) string { return retainedPrefix + digest(k
 
 // retain stores a message's own copy of a result.
 func (l *Ledger) retain(key string, result []byte, m messageRef) odb.OnceChange {
-	d := details{At: l.cfg.Now(), Messages: []messageRef{m}, Result: result}
+	d := details{At: l.cfg.Now(), Messages: []messageRef{m}, storedResult: storedResult{Result: result}}
 	return odb.OnceChange{To: odb.Once{Key: retainedKey(key, m.Identity), Holder: odb.NewID(), State: odb.OnceDone, Left: forever, Answer: d.encode()}}
 }
 
@@ -215,7 +215,7 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 	}
 	if o.State == odb.OnceDone {
 		r.Expires = l.cfg.Now().Add(o.Left)
-		r.Warning, r.Cause = resultWarning(o.Answer)
+		r.Warning, r.Cause = "", nil
 	}
 	l.mask(&r)
 	return r

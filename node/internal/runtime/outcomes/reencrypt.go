@@ -4,62 +4,78 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"math"
-	"slices"
 
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
 
-// confidentialRecords returns the ODB's records that can have an encrypted part.
-func (l *Ledger) confidentialRecords(ctx context.Context) ([]odb.Once, error) {
-	all, err := l.cfg.Store.ListOnces(ctx, odb.OnceQuery{Lost: true, Limit: math.MaxInt32})
-	if err != nil {
-		return nil, err
-	}
-	all = slices.DeleteFunc(all, func(o odb.Once) bool { return isWrite(o.Key) || isToolCall(o.Key) })
-	add := func(o odb.Once) bool {
-		if expired := isToolCall(o.Key) && o.State == odb.OnceDone && o.Left <= 0; !expired {
-			all = append(all, o)
+// batchBytes is the size from which a rotation commits the records that it has collected.
+const batchBytes = 1 << 20
+
+// eachConfidential visits the ODB's records that can have an encrypted part, until visit returns false.
+func (l *Ledger) eachConfidential(ctx context.Context, visit func(odb.Once) bool) error {
+	return l.scan(ctx, "", "", func(o odb.Once) bool {
+		expired := o.State == odb.OnceDone && o.Left <= 0
+		if expired || !mayBeConfidential(o) && !resultOf(o).isConfidential() {
+			return true
 		}
-		return true
+		return visit(o)
+	})
+}
+
+// keyOf returns the ID of the key that has encrypted a record, if any, and whether this node can read it.
+func (l *Ledger) keyOf(ctx context.Context, o odb.Once) (key string, readable bool) {
+	if r := resultOf(o); r.EncryptedResult != nil {
+		_, err := l.decryptResult(ctx, o)
+		return security.EncryptedBy(r.EncryptedResult), err == nil
 	}
-	err = errors.Join(l.scan(ctx, writePrefix, "", add), l.scan(ctx, toolPrefix, "", add))
-	return all, err
+	d := detailsOf(o)
+	key = security.EncryptedBy(d.Encrypted)
+	l.decrypt(ctx, &d)
+	return key, d.Encrypted == nil
 }
 
 // KeyUsage counts the encrypted records by the ID of their key, and those that cannot be decrypted.
 func (l *Ledger) KeyUsage(ctx context.Context) (byKey map[string]int, unreadable int, err error) {
-	all, err := l.confidentialRecords(ctx)
 	byKey = map[string]int{}
-	for _, o := range all {
-		d := detailsOf(o)
-		key := security.EncryptedBy(d.Encrypted)
-		l.decrypt(ctx, &d)
-		if d.Encrypted != nil {
+	err = l.eachConfidential(ctx, func(o odb.Once) bool {
+		if key, readable := l.keyOf(ctx, o); !readable {
 			unreadable++
 		} else if key != "" {
 			byKey[key]++
 		}
-	}
+		return true
+	})
 	return byKey, unreadable, err
 }
 
 // Reencrypt encrypts all records with the current key, including the unencrypted ones of earlier releases. It
 // returns how many it has changed, and how many it cannot decrypt.
 func (l *Ledger) Reencrypt(ctx context.Context) (changed, unreadable int, err error) {
-	all, err := l.confidentialRecords(ctx)
-	if err != nil {
-		return 0, 0, err
-	}
-	for page := range slices.Chunk(all, pageSize) {
-		n, err := l.reencryptPage(ctx, page)
-		if err != nil {
-			return changed, 0, err
-		}
+	var batch []odb.Once
+	var size int
+	commit := func() error {
+		n, err := l.reencryptPage(ctx, batch)
 		changed += n
+		batch, size = nil, 0
+		return err
 	}
-	_, unreadable, err = l.KeyUsage(ctx)
+	var failure error
+	err = l.eachConfidential(ctx, func(o odb.Once) bool {
+		if _, readable := l.keyOf(ctx, o); !readable {
+			unreadable++
+			return true
+		}
+		batch = append(batch, o)
+		size += len(o.Answer)
+		if len(batch) == pageSize || size >= batchBytes {
+			failure = commit()
+		}
+		return failure == nil
+	})
+	if err = errors.Join(err, failure); err == nil {
+		err = commit()
+	}
 	return changed, unreadable, err
 }
 

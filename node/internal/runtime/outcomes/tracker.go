@@ -108,7 +108,8 @@ func (t *Tracker) Retained(ctx context.Context, key string) (result []byte, foun
 		return nil, false, err
 	}
 	t.update(func() { t.retained = append(t.retained, o) })
-	return detailsOf(o).Result, true, nil
+	result, err = t.ledger.decryptResult(ctx, o)
+	return result, true, err
 }
 
 // Used records a result that the message retains if the call fails.

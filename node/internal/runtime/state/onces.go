@@ -70,6 +70,8 @@ func (s *onces) begin(ctx context.Context, c *service.Call, in onceArgs) (onceAn
 		return onceAnswer{}, fault(http.StatusInternalServerError, "once.own", "the operation %s is already running in this call or a parent call", in.Key)
 	}
 	switch result, retained, err := outcomes.Of(c).Retained(ctx, in.Key); {
+	case errors.Is(err, outcomes.ErrUnreadableResult):
+		return onceAnswer{}, unreadableResult(in.Key, err)
 	case err != nil:
 		return onceAnswer{}, storeFault("begin", in.Key, err)
 	case retained && result == nil:
@@ -77,7 +79,17 @@ func (s *onces) begin(ctx context.Context, c *service.Call, in onceArgs) (onceAn
 	case retained:
 		return onceAnswer{found: found{Found: true, Value: result}}, nil
 	}
+	if err := outcomes.Of(c).CheckResultKey(ctx); err != nil {
+		return onceAnswer{}, acquireFault(c, "begin", in.Key, err)
+	}
 	return s.claim(ctx, c, in, wait, keep)
+}
+
+// unreadableResult reports a completed operation whose result this node cannot decrypt. It must not run again.
+func unreadableResult(key string, cause error) error {
+	f := fault(http.StatusServiceUnavailable, codeODB, "the operation %s completed, but this node cannot decrypt its result; start a node that has the encryption key, or store the result with signalbox once settle --force", key)
+	f.Cause = cause
+	return f
 }
 
 // claim reserves the key for the call, unless another call has used it.
@@ -89,6 +101,9 @@ func (s *onces) claim(ctx context.Context, c *service.Call, in onceArgs, wait, k
 		return err == nil && (o.Holder == holder || o.State != odb.OnceBegun), err
 	})
 	if err == nil && o.State == odb.OnceDone {
+		if o.Answer, err = outcomes.Of(c).Result(ctx, o); err != nil {
+			return onceAnswer{}, unreadableResult(in.Key, err)
+		}
 		outcomes.Of(c).Used(in.Key, o.Answer)
 	}
 	by, _, _ := strings.Cut(o.Holder, " ")
@@ -186,7 +201,10 @@ func (s *onces) finish(ctx context.Context, in onceEnd) error {
 func (s *onces) storeResult(ctx context.Context, w *work, keep time.Duration) error {
 	var err error
 	_ = patiently(ctx, finishWithin, func() (bool, error) { // the outcome is that of the last attempt
-		err = s.store.EndOnce(ctx, w.Once, keep)
+		var completed odb.Once
+		if completed, err = w.tracker.Completion(ctx, w.Once); err == nil {
+			err = s.store.EndOnce(ctx, completed, keep)
+		}
 		return odb.KindOf(err) != odb.Unavailable, nil
 	})
 	if err == nil {
