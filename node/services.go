@@ -267,6 +267,7 @@ func (n *Node) openEngines() (err error) {
 		Admit:             func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) },
 		AdmitIntegrations: func(ctx context.Context, level int) error { return n.features().AdmitIntegrations(ctx, level) },
 		Check:             n.checkTools,
+		Seal:              n.sealer.Seal,
 		Changed:           n.changed,
 		Peers:             n.distribution,
 		Engines:           deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python},

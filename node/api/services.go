@@ -65,6 +65,8 @@ type Source struct {
 	Package string          `json:"package"`
 	Hash    string          `json:"hash"`
 	Files   map[string]File `json:"files" jsonschema:"files by path within the package"`
+
+	Withheld []string `json:"withheld,omitempty" jsonschema:"paths of the files that are omitted because they can contain passwords"`
 }
 
 // RollbackService asks for an earlier version of the package that a service is in.

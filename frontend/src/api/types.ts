@@ -2301,6 +2301,8 @@ export interface Run {
   /** ID of the preceding run */
   after?: string;
   payload?: unknown;
+  /** why the payload or the output is omitted: role (below messages.read_role) or settings (messages.content or messages.redact) */
+  withheld?: string;
   output_size?: number;
   /** the end of the service's response */
   output?: string;
@@ -4030,6 +4032,8 @@ export interface Source {
   hash: string;
   /** files by path within the package */
   files: Record<string, File>;
+  /** paths of the files that are omitted because they can contain passwords */
+  withheld?: string[];
 }
 
 /** RollbackService asks for an earlier version of the package that a service is in. */

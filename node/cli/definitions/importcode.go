@@ -66,12 +66,10 @@ func readProject(dir string, exclude []string) (*project, error) {
 	return p, nil
 }
 
-var enmasseName = regexp.MustCompile(`(?i)(enmasse|zato-export|odb_config).*\.(ya?ml|json)$`)
-
 // enmasseFiles returns the paths of the project's enmasse files.
 func (p *project) enmasseFiles() (paths []string) {
 	for _, name := range slices.Sorted(maps.Keys(p.found.Files)) {
-		if enmasseName.MatchString(name) {
+		if deploy.IsEnmasse(name) {
 			paths = append(paths, p.found.Path(name))
 		}
 	}
@@ -87,7 +85,7 @@ func (p *project) omit(read []string) {
 	}
 	maps.DeleteFunc(p.found.Files, func(name string, _ []byte) bool {
 		abs, _ := filepath.Abs(p.found.Path(name)) //nolint:errcheck // likewise
-		return skip[abs] || enmasseName.MatchString(name) || path.Base(name) == "env.ini"
+		return skip[abs] || deploy.IsEnmasse(name) || path.Base(name) == "env.ini"
 	})
 }
 

@@ -97,11 +97,7 @@ func TestUserConfig(t *testing.T) {
 	// The node cannot check a reference when it is set.
 	s.run("set userconfig project.shop content=file:"+filepath.Join(folder(t, "bad.ini", "[a]\n[b"), "bad.ini"), 0)
 	s.run("trace "+s.stored(s.want("GET", "/show", "", 500, "")), 0, "userconfig/project.shop:2: expected [section]")
-	s.run("deploy "+dir, 0, "shop.conf: this file is stored unencrypted and has no effect")
-
-	// A package that contains the file, as those of earlier imports do, has strings.
-	s.run("delete userconfig project.shop", 0)
-	s.showsConfig(`{"max":"10","rate":"1.5","dry":"False","fast":"yes","ids":["7","a"],"token":"$SHOP_TOKEN","hidden":"$HIDDEN","url":"%(token)s/x","password":9}`)
+	s.run("deploy "+dir, 0, "shop.conf: this file has no effect, because userconfig/project.shop provides it")
 }
 
 const reviewedService = `import os

@@ -38,6 +38,7 @@ export function Source({ cluster, service, place, error }: Props) {
         <span className="grow quiet small">{t('source.help', { name: service.package })}</span>
         {may(cluster, 'developer') && hash !== service.hash && <Button component="a" href={href(['c', cluster.id, 'package', service.package], { hash, ...position })}>{t('source.editThis')}</Button>}
       </div>
+      {source.data?.withheld && <p className="quiet small">{t('source.withheld', { files: source.data.withheld.join(', ') })}</p>}
       <Shown of={source}>{({ files }) => <Viewer files={files} place={position} error={errorText(error)} />}</Shown>
     </>
   )

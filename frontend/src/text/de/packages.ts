@@ -131,6 +131,7 @@ export const packages = {
   'source.of': 'Code von {path}',
   'source.same': 'Die Dateien sind gleich.',
   'source.title': 'Quelltext',
+  'source.withheld': 'Nicht angezeigt, weil sie Passwörter enthalten können: {files}',
   'tests.again': 'ausführen',
   'tests.done': '{passed} bestanden, {failed} fehlgeschlagen, {skipped} übersprungen, {ms} ms',
   'tests.failed': 'fehlgeschlagen',

@@ -130,6 +130,7 @@ export const packages = {
   'source.of': 'Source of {path}',
   'source.same': 'The files are identical.',
   'source.title': 'Source',
+  'source.withheld': 'Not shown, because they can contain passwords: {files}',
   'tests.again': 'run',
   'tests.done': '{passed} passed, {failed} failed, {skipped} skipped, {ms} ms',
   'tests.failed': 'failed',

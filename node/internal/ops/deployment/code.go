@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"maps"
@@ -26,6 +27,9 @@ type Package struct {
 	Changed  bool
 	Warnings []engine.Message
 	compiled []engine.CheckedService // empty unless this node has checked it
+
+	given      deploy.Source     // Source with its confidential files
+	userConfig map[string]string // the paths of the files that definitions must provide, by name
 }
 
 // Code is the packages of a plan, in the order of the request.
@@ -139,7 +143,8 @@ func (pl Planner) Identify(c *endpoint.Call, snap *odb.Snapshot, packages []api.
 		if len(versions) > 0 {
 			p.Current = versions[0]
 		}
-		if err := pl.identifyPackage(c, p, fromFolder); err != nil {
+		canRemain := len(versions) == 1 && len(services[p.Current]) > 0
+		if err := pl.identifyPackage(c, p, fromFolder, canRemain); err != nil {
 			return nil, err
 		}
 		p.Services = services[p.Hash]
@@ -149,31 +154,48 @@ func (pl Planner) Identify(c *endpoint.Call, snap *odb.Snapshot, packages []api.
 	return code, nil
 }
 
-// identifyPackage sets the name, engine and hash of a package.
-func (pl Planner) identifyPackage(c *endpoint.Call, p *Package, fromFolder bool) (err error) {
-	if fromFolder {
-		active, err := pl.ActiveFiles(c, p.Current)
-		if err != nil {
-			return err
-		}
-		p.Source.Files = project.Reconcile(p.Source.Files, active)
-	}
+// identifyPackage sets the name, engine and hash of a package, and removes its confidential files.
+// canRemain means that the active version needs no deployment.
+func (pl Planner) identifyPackage(c *endpoint.Call, p *Package, fromFolder, canRemain bool) (err error) {
+	p.given, p.userConfig = p.Source, p.Source.UserConfigFiles()
 	p.Name, p.Engine = p.Source.Name, p.Source.Engine()
+	p.Source.Files = deploy.PublicFiles(p.Source.Files)
+	if _, p.Hash, err = p.Source.Archive(); err != nil || p.Hash == p.Current {
+		return err
+	}
+	active, err := pl.storedSource(c, p.Current)
+	if err != nil {
+		return err
+	}
+	public := deploy.PublicFiles(active.Files)
+	if fromFolder {
+		p.Source.Files = project.Reconcile(p.Source.Files, public)
+	}
+	if canRemain && maps.EqualFunc(p.Source.Files, public, bytes.Equal) && hasConfidentialFiles(active, p.given) {
+		p.Hash, p.userConfig = p.Current, nil // the active version remains, with the files that only it has
+		return nil
+	}
+	maps.Copy(p.userConfig, active.UserConfigFiles())
 	_, p.Hash, err = p.Source.Archive()
 	return err
 }
 
-// ActiveFiles returns the files of a version. There are none if the hash is empty or its code is
-// missing, which applying a project repairs.
+// ActiveFiles returns the files of a version without the confidential ones. There are none if the hash is
+// empty or its code is missing, which applying a project repairs.
 func (pl Planner) ActiveFiles(c *endpoint.Call, hash string) (map[string][]byte, error) {
+	src, err := pl.storedSource(c, hash)
+	return deploy.PublicFiles(src.Files), err
+}
+
+func (pl Planner) storedSource(c *endpoint.Call, hash string) (deploy.Source, error) {
 	if hash == "" {
-		return nil, nil
+		return deploy.Source{}, nil
 	}
 	src, err := pl.Deployer.Source(c.Context(), hash)
 	if odb.KindOf(err) == odb.NotFound {
-		return nil, nil
+		return deploy.Source{}, nil
 	}
-	return src.Files, err
+	return src, err
 }
 
 // Compile compiles the changed packages without storing them, sets their services and warnings,

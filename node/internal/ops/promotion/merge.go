@@ -117,6 +117,11 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 	if err == nil {
 		err = r.m.Changes.Tools.Check(r.c.Context(), snap, odb.Changes(resolved.Planned), r.copied.Specs())
 	}
+	if err == nil && len(out.Errors) == 0 {
+		for _, fault := range r.copied.MissingUserConfig(snap, resolved.Planned) {
+			out.Errors = append(out.Errors, api.MergeNotice{Code: api.CodeInvalid, Message: fault.Message})
+		}
+	}
 	if r.promotion.Snap != nil { // describeCode has completed the first plan
 		out.Packages, out.MissingVariables = r.out.Packages, r.out.MissingVariables
 	}

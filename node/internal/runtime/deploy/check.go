@@ -58,7 +58,11 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 		out.Errors = []engine.Message{settingsMessage(src, err)}
 		return nil //nolint:nilerr // what is wrong with a package is a result
 	}
-	runnable.Hash = out.Hash
+	if invalid := BuildErrors(src.checkUserConfig()); len(invalid) > 0 {
+		out.Errors = invalid[0].Messages
+		return nil
+	}
+	runnable.Hash, runnable.Files = out.Hash, src.storedFiles()
 	checked, err := d.modules.engines[src.Engine()].Check(ctx, runnable)
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
 		out.Errors, out.Services, out.Warnings = build.Messages, checked.Services, checked.Warnings
@@ -67,7 +71,7 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 	if err != nil {
 		return err
 	}
-	out.Services, out.Warnings = checked.Services, append(src.ignoredPython(), checked.Warnings...)
+	out.Services, out.Warnings = checked.Services, slices.Concat(src.ignoredPython(), src.UnusedFiles(snap, true), checked.Warnings)
 	slices.SortFunc(out.Services, func(a, b engine.CheckedService) int { return cmp.Compare(a.Name, b.Name) })
 	pkg := odb.Package{Hash: out.Hash, Name: src.Name, Engine: src.Engine()}
 	for i, s := range out.Services {

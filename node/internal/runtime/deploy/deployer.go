@@ -36,6 +36,8 @@ type Config struct {
 	AdmitWorkflows func(ctx context.Context, declaresSignals bool) error
 	// Check rejects the changes of a deployment whose packages are stored. It may be nil.
 	Check func(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) error
+	// Seal encrypts the secrets of a spec, given the stored one or nil. Packages with a user-conf folder require it.
+	Seal func(kind, name string, spec, current odb.Spec) error
 	// Needed may be nil.
 	Needed Needed
 	// Compiled are the modules linked into the node's binary.
@@ -60,6 +62,7 @@ type Deployer struct {
 	admitWorkflows    func(ctx context.Context, declaresSignals bool) error
 	checkChanges      func(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) error
 	needed            Needed
+	seal              func(kind, name string, spec, current odb.Spec) error
 }
 
 // New returns the deployer of a node and the manager that makes the node's
@@ -77,7 +80,7 @@ func New(cfg Config) (*Deployer, *Manager, error) {
 	return &Deployer{
 		store: cfg.Store, code: cfg.Cache, modules: mods, changed: cfg.Changed, peers: cfg.Peers, log: log,
 		admit: cfg.Admit, admitIntegrations: cfg.AdmitIntegrations, admitWorkflows: cfg.AdmitWorkflows, needed: cfg.Needed,
-		checkChanges: cfg.Check,
+		checkChanges: cfg.Check, seal: cfg.Seal,
 	}, m, nil
 }
 
@@ -158,7 +161,7 @@ func (d *Deployer) Deploy(ctx context.Context, req Request) (Result, error) {
 	}
 	res, err := d.activate(ctx, req, pkgs)
 	for i := range res.Packages { // in the order of pkgs
-		res.Packages[i].Warnings = slices.Concat(ready[i].warnings, d.removalWarnings(ctx, res.Packages[i].changes))
+		res.Packages[i].Warnings = slices.Concat(ready[i].warnings, res.Packages[i].Warnings, d.removalWarnings(ctx, res.Packages[i].changes))
 	}
 	return res, err
 }
@@ -181,6 +184,9 @@ func (d *Deployer) prepareAll(ctx context.Context, req Request) ([]prepared, err
 
 func (d *Deployer) prepare(ctx context.Context, src Source, by string) (prepared, error) {
 	if _, err := src.Check(); err != nil {
+		return prepared{}, err
+	}
+	if err := src.checkUserConfig(); err != nil {
 		return prepared{}, err
 	}
 	archive, hash, err := src.Archive()
@@ -215,7 +221,7 @@ func (d *Deployer) activate(ctx context.Context, req Request, pkgs []odb.Package
 		if err := req.stale(snap, pkgs); err != nil {
 			return Result{}, err
 		}
-		changes, res, err := planServices(snap, pkgs)
+		changes, res, err := d.planDeployment(ctx, snap, req.Sources, pkgs)
 		if err != nil {
 			return Result{}, err
 		}
@@ -244,6 +250,26 @@ func (d *Deployer) activate(ctx context.Context, req Request, pkgs []odb.Package
 		}
 		return res, nil
 	}
+}
+
+// planDeployment is [planServices] with the user configuration of the packages. sources are in the order of pkgs.
+func (d *Deployer) planDeployment(ctx context.Context, snap *odb.Snapshot, sources []Source, pkgs []odb.Package) ([]odb.Change, Result, error) {
+	changes, res, err := planServices(snap, pkgs)
+	if err != nil {
+		return nil, res, err
+	}
+	for i, src := range sources {
+		src.Name = pkgs[i].Name // its settings file can rename it
+		config, err := d.userConfigChanges(ctx, snap, src)
+		if err != nil {
+			return nil, res, err
+		}
+		changes = append(changes, config...)
+		p := &res.Packages[i]
+		p.Changed = p.Changed || len(config) > 0
+		p.Warnings = src.UnusedFiles(snap, true)
+	}
+	return changes, res, nil
 }
 
 // stale reports whether the ODB has moved on since snap.

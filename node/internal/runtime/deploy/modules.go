@@ -77,7 +77,7 @@ func (m *modules) load(ctx context.Context, src Source, hash string) (*service.P
 			return nil, src.invalid("invalid settings in %s: %w", settingsFile, err)
 		}
 	}
-	module, err := m.engines[src.Engine()].Load(ctx, engine.Source{Name: src.Name, Hash: hash, Files: src.Files, Settings: raw, Stored: src.stored, Quiet: src.quiet})
+	module, err := m.engines[src.Engine()].Load(ctx, engine.Source{Name: src.Name, Hash: hash, Files: src.storedFiles(), Settings: raw, Stored: src.stored, Quiet: src.quiet})
 	if err != nil {
 		return nil, err
 	}

@@ -20,7 +20,8 @@ type Request struct {
 
 	// Accept and Commit, which are set together, let the caller activate the packages in a
 	// revision of its own. Accept receives them once they are compiled; if it fails, nothing is
-	// stored. Commit runs once every node has compiled them. The result has no revision.
+	// stored. Commit runs once every node has compiled them. The result has no revision, and
+	// the caller must provide the definitions for [Source.UserConfigFiles].
 	Accept func(pkgs []odb.Package) error
 	Commit func() error
 }

@@ -186,10 +186,11 @@ func (s *Source) invalid(format string, args ...any) error {
 
 // Archive returns the canonical archive of the source and its SHA-256: the same
 // files give the same bytes on every machine (sorted paths, no times or owners).
+// It omits the confidential files of a new version; see [IsConfidential].
 func (s *Source) Archive() (archive []byte, hash string, err error) {
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)
-	for _, name := range append([]string{nameEntry}, slices.Sorted(maps.Keys(s.Files))...) {
+	for _, name := range append([]string{nameEntry}, slices.Sorted(maps.Keys(s.storedFiles()))...) {
 		text := s.Files[name]
 		if name == nameEntry {
 			text = []byte(s.Name)

@@ -123,8 +123,28 @@ func (w *Watcher) reported(name string, sources []Source) bool {
 	if _, err := sources[0].Check(); err != nil {
 		return false
 	}
-	_, hash, err := sources[0].Archive()
-	return err == nil && strings.Contains(string(report), "version "+hash+"\n")
+	isReported := func(src Source) bool {
+		_, hash, err := src.Archive()
+		return err == nil && strings.Contains(string(report), "version "+hash+"\n")
+	}
+	whole := sources[0]
+	whole.stored = true // a stored version can include confidential files
+	return isReported(whole) || isReported(sources[0]) && !w.hasNewerUserConfig(name, sources[0])
+}
+
+// hasNewerUserConfig reports whether a file that is not part of the version has changed since the report.
+func (w *Watcher) hasNewerUserConfig(name string, src Source) bool {
+	dir := filepath.Join(w.cfg.Dir, name)
+	report, err := os.Stat(dir + deployedSuffix)
+	if err != nil {
+		return true
+	}
+	for _, file := range src.UserConfigFiles() {
+		if info, err := os.Stat(filepath.Join(dir, filepath.FromSlash(file))); err != nil || info.ModTime().After(report.ModTime()) {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *Watcher) deploy(ctx context.Context, name string, sources []Source, err error) {

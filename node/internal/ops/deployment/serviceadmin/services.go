@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/services"
@@ -154,7 +155,7 @@ func (h Handlers) listVersions(c *endpoint.Call, in wire.Name) (api.List[api.Ver
 	return api.List[api.Version]{Items: items}, nil
 }
 
-// showSource returns the files of a version of the service's package.
+// showSource returns the files of a version of the service's package, without the confidential ones.
 func (h Handlers) showSource(c *endpoint.Call, in services.ShowSourceInput) (api.Source, error) {
 	name, spec, err := serviceSpec(c, in.Name)
 	if err != nil {
@@ -175,8 +176,13 @@ func (h Handlers) showSource(c *endpoint.Call, in services.ShowSourceInput) (api
 	}
 	out := api.Source{Package: src.Name, Hash: hash, Files: make(map[string]api.File, len(src.Files))}
 	for path, content := range src.Files {
-		out.Files[path] = api.NewFile(content)
+		if deploy.IsConfidential(path) {
+			out.Withheld = append(out.Withheld, path)
+		} else {
+			out.Files[path] = api.NewFile(content)
+		}
 	}
+	slices.Sort(out.Withheld)
 	return out, nil
 }
 

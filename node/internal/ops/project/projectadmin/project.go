@@ -49,9 +49,13 @@ func (h Handlers) exportProject(c *endpoint.Call, in projects.ExportProjectInput
 	}
 	out.Source.ID, out.Source.Name = h.ClusterID, h.ClusterName
 	if len(in.Definition) > 0 {
-		return h.narrowProject(c, snap, out, in.Definition)
+		if out, err = h.narrowProject(c, snap, out, in.Definition); err != nil {
+			return api.Project{}, err
+		}
 	}
-	return out, nil
+	withheld, err := h.Changes.Code.WithheldUserConfig(c, snap, out)
+	out.Warnings = append(out.Warnings, withheld...)
+	return out, err
 }
 
 // planProject compares documents and packages with the configuration and changes nothing.
@@ -75,6 +79,9 @@ func (h Handlers) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanR
 	}
 	out := api.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: warnings, FieldWarnings: plan.Fields}
 	after, waiting := promote.After(snap, planned), h.Changes.Backlog.Sample(c.Context(), code.ChangedNames()...)
+	if err := code.MissingUserConfig(snap, planned).Err("plan", ""); err != nil {
+		return api.Plan{}, err
+	}
 	var differ promote.Differ
 	for _, p := range code {
 		item := api.PlannedPackage{Package: p.Name, Hash: p.Hash, Current: p.Current, Changed: p.Changed, Services: p.Services, Files: []api.FileChange{}}
@@ -87,7 +94,7 @@ func (h Handlers) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanR
 			}
 			item.Files = differ.Files(before, p.Source.Files)
 		}
-		item.Warnings = deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, h.Changes.Code.Warnings(after, services, waiting)))
+		item.Warnings = deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, p.UnusedFiles(after), h.Changes.Code.Warnings(after, services, waiting)))
 		out.Packages = append(out.Packages, item)
 	}
 	return out, nil
@@ -134,7 +141,7 @@ func (h Handlers) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.Appl
 		code.Named(r.Package).Warnings = r.Warnings
 	}
 	for _, pkg := range code {
-		warnings := slices.Concat(pkg.Warnings, h.Changes.Code.Warnings(c.Env.Running(), h.Changes.Code.RunningServices(pkg.Services), waiting))
+		warnings := slices.Concat(pkg.Warnings, pkg.UnusedFiles(p.snap), h.Changes.Code.Warnings(c.Env.Running(), h.Changes.Code.RunningServices(pkg.Services), waiting))
 		p.out.Packages = append(p.out.Packages, api.DeployedPackage{
 			Package: pkg.Name, Hash: pkg.Hash, Services: pkg.Services, Changed: pkg.Changed, Warnings: deployment.MessagesOf(pkg.Name, warnings),
 		})
@@ -148,8 +155,10 @@ func (p *projectApply) plan(compiled []odb.Package) (err error) {
 		p.code.Named(pkg.Name).Services = pkg.Services
 	}
 	in := api.PlanRequest{Documents: p.in.Documents, Prune: p.in.Prune, FromFolder: p.in.FromFolder, Source: p.in.Source, Local: p.in.Local}
-	p.Plan, err = p.h.Changes.PlanWithCode(p.c, p.snap, in, p.code)
-	return err
+	if p.Plan, err = p.h.Changes.PlanWithCode(p.c, p.snap, in, p.code); err != nil {
+		return err
+	}
+	return p.code.MissingUserConfig(p.snap, p.Planned).Err("plan", "")
 }
 
 // commit writes the revision. Compiling takes time, so the plan may have to be renewed first.

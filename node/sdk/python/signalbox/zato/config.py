@@ -1,7 +1,7 @@
 """Provides `user_config` from INI files.
 
-An import stores them as encrypted definitions, whose values get Zato's types. Files in the user-conf
-folders of a deployed package have string values. Tests read those files as an import would.
+Imports and deployments store them as encrypted definitions, whose values get Zato's types. Files in the
+user-conf folders of a stored package have string values. Tests read those files as an import would.
 """
 
 import ast

@@ -34,17 +34,9 @@ class Review:
 
     def user_config(self) -> config.Files | None:
         """Checks the INI files. For an import, it returns what the services will read."""
-        stored = self._package.manifest.get("user_config", ())
         if not self._package.import_file:
-            for name, path, _ in config.packaged(faults.root):
-                if name in stored:
-                    text = "this file is stored unencrypted and has no effect, because a userconfig definition has its name"
-                    self._report(path, 0, text + "; use signalbox import zato to update that", "user_config")
-                else:
-                    text = "this file is stored unencrypted, and its values are strings"
-                    self._report(path, 0, text + "; signalbox import zato encrypts it and converts them as Zato does", "user_config")
             return None
-        files = config.Files(dict.fromkeys(stored))
+        files = config.Files(dict.fromkeys(self._package.manifest.get("user_config", ())))
         with open(self._package.import_file, encoding="utf-8") as source:
             for entry in json.load(source)["user_config"]:
                 files[entry["name"]] = self._parse(entry["file"], entry["text"])
