@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/runtime/jobs"
 	"signalbox.internal/node/internal/storage/retention"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 )
@@ -26,6 +27,7 @@ func (n *Node) openSchedule(context.Context) (err error) {
 		Leads:    n.cfg.HasRole(config.RoleScheduler),
 		Stops:    n.stopping.Load,
 		Revision: func() int64 { return n.rec.Snapshot().Revision() },
+		Redact:   func(output []byte) []byte { return messagelog.RedactJobContent(n.rec.Snapshot(), output, true) },
 		Payloads: n.opts.Memory.Bodies / 2,
 		Clock:    n.clock.Now,
 		Log:      n.log,

@@ -127,7 +127,8 @@ type Run struct {
 	Version  string          `json:"version,omitempty"`
 	By       string          `json:"by,omitempty" jsonschema:"account that requested the run"`
 	After    string          `json:"after,omitempty" jsonschema:"ID of the preceding run"`
-	Payload  json.RawMessage `json:"payload,omitempty"`
+	Payload  json.RawMessage `json:"payload,omitempty" jsonschema:"replaces the job's payload. Like output, it requires messages.read_role, and only GET /runs and GET /runs/{id} return it"`
+	Withheld string          `json:"withheld,omitempty" jsonschema:"why the payload or the output is omitted: role (below messages.read_role) or settings (messages.content or messages.redact)"`
 	Size     int64           `json:"output_size,omitempty"`
 	Output   string          `json:"output,omitempty" jsonschema:"the end of the service's response"`
 	Late     bool            `json:"late,omitempty" jsonschema:"the run started more than 10 seconds late"`

@@ -164,7 +164,8 @@ type Span struct {
 	Kind      string    `json:"kind" jsonschema:"message, queue, security, input, service, outgoing or hop"`
 	Name      string    `json:"name"`
 	Operation string    `json:"operation,omitempty" jsonschema:"operation on a connection, such as sql.query"`
-	Target    string    `json:"target,omitempty" jsonschema:"what the operation addressed, such as a method and path, SQL text without values, or a file name"`
+	Target    string    `json:"target,omitempty" jsonschema:"what the operation addressed, such as a method and path, SQL text without values, or a file name. A role below messages.read_role gets the template of an HTTP path, and no file name, topic or OPC UA node"`
+	Template  string    `json:"template,omitempty" jsonschema:"the target of an HTTP request without the values of its path parameters"`
 	Result    string    `json:"result,omitempty" jsonschema:"result of the operation, such as an HTTP status or a number of rows"`
 	Version   string    `json:"version,omitempty"`
 	Start     time.Time `json:"start"`

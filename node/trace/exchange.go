@@ -41,7 +41,8 @@ type Span struct {
 	Operation string        // of a connection: what was done, such as "sql.query"
 	Peer      *Peer         // of a connection; nil: unknown
 	Method    string        // of an outgoing HTTP request
-	Target    string        // of a connection: what the operation addresses, without values; see [SetTarget]
+	Target    string        // of a connection: what the operation addresses; see [SetTarget]
+	Template  string        // of an outgoing HTTP request: Target without the values of its parameters
 	Result    string        // of a connection: such as an HTTP status
 	Began     time.Duration // after the exchange
 	Took      time.Duration // 0 while it goes on

@@ -33,8 +33,11 @@ func SetMethod(ctx context.Context, method string) {
 
 // SetTarget records what the operation in the span of ctx addresses, such as a path. It must contain no
 // credentials, bodies or query values.
-func SetTarget(ctx context.Context, target string) {
-	updateSpan(ctx, func(_ *Exchange, s *Span) { s.Target = target })
+func SetTarget(ctx context.Context, target string) { SetTargetWithTemplate(ctx, target, "") }
+
+// SetTargetWithTemplate is [SetTarget] for a target that was built by filling values into a template.
+func SetTargetWithTemplate(ctx context.Context, target, template string) {
+	updateSpan(ctx, func(_ *Exchange, s *Span) { s.Target, s.Template = target, template })
 }
 
 // SetResult records the result of the operation in the span of ctx, such as an HTTP status.

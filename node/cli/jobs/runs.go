@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/outcomes"
 )
 
 // runStates are what a run can be in.
@@ -152,6 +153,11 @@ func (a *app) outcome(r client.Run) error {
 			Trying("signalbox job why %s %q", screen.Quote(r.Job), r.Planned.UTC().Format(time.RFC3339))
 	}
 	if a.Flags.Output != command.OutputTable {
+		return nil
+	}
+	if r.Withheld != "" && r.Output == "" && r.Size > 0 {
+		why := screen.Pick(r.Withheld == outcomes.WithheldRole, "Reading its response requires the role in messages.read_role.", "The message settings hide its response.")
+		a.Note("The run has succeeded. %s", why)
 		return nil
 	}
 	if cut := r.Size - int64(len(r.Output)); cut > 0 {

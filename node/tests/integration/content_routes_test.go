@@ -29,7 +29,12 @@ type request struct {
 	fill  string // replaces the parameters of the path; several are separated by slashes
 	query string
 	body  any
+
+	version  int  // of the definition, for If-Match
+	rejected bool // its handler rejects it, because the test has no such object or must not lose its node
 }
+
+func raw(text string) json.RawMessage { return json.RawMessage(text) }
 
 // routes returns all operations of the node.
 func (s *site) routes() (all []route) {
@@ -45,25 +50,14 @@ func (s *site) routes() (all []route) {
 	return all
 }
 
-// unrelatedRoutes are not called. They change or check accounts, the configuration or the cluster, or process
-// only what their caller sends, and have no access to the records of work.
-var unrelatedRoutes = strings.Fields(`
+// adminRoutes manage accounts, keys or the cluster, or copy a node's memory or the whole ODB. An administrator
+// may always read content, so the test shows that they reject every other role.
+var adminRoutes = strings.Fields(`
 	createAccount updateAccount unlockAccount deleteAccount createToken deleteToken signOutAccount requireSecondFactor resetSecondFactor
-	signIn renewSignIn signOut claim newClaimCode changePassword startOIDC finishOIDC testSignIn startEnrollment enableSecondFactor disableSecondFactor
-	showConsent startConsent finishConsent connectMailbox
-	acknowledgeAlert muteAlerts unmuteAlerts testNotifier
-	ping testConnection verifyConnection readRegisters parseRegisterList browseConnection generateClientCertificate listTables listColumns
-	createDefinition putDefinition deleteDefinition renameDefinition plan apply planMerge merge revert discardDrift rollback acceptRevision
-	deploy rollbackService checkPackages testPackage previewSample describeWSDL generateClient starterCode describeTarget saveIntegration
-	putKeyValue deleteKeyValue showKeyValue importDictionary exportDictionary translate
-	listTools pauseTargetQueue resumeTargetQueue pauseSchedule resumeSchedule previewJob backfill resumeCluster
-	inspectHost forwardSetup commitToJoin join joinAsWitness removeWitness createJoinToken deleteJoinToken decideJoin
-	listRenewals renewCertificate describeCertificates readCertificateFiles rotateKeys forgetKeys replaceKeys rotateGossipKeys
-	setRotation setWeight removeNode restartNode beginRestart abortRestart beginUpgrade uploadBinary beginClusterUpgrade abortClusterUpgrade
-	acceptODB planRescue rescueODB repairODB setRetention freeStorage showODBGroup`)
-
-// bulkRoutes are not called either. They copy a node's memory or the whole ODB, and are for administrators only.
-var bulkRoutes = strings.Fields(`backup inspectBackup runBackup resumeBackup listBackupFiles downloadBackup copyODB profile`)
+	newClaimCode testSignIn resumeCluster inspectHost forwardSetup removeWitness createJoinToken deleteJoinToken decideJoin
+	rotateKeys forgetKeys replaceKeys rotateGossipKeys removeNode beginUpgrade uploadBinary beginClusterUpgrade abortClusterUpgrade
+	acceptODB planRescue rescueODB repairODB setRetention freeStorage
+	backup inspectBackup runBackup resumeBackup listBackupFiles downloadBackup copyODB profile`)
 
 func fills(values ...string) (all []request) {
 	for _, v := range values {
@@ -92,7 +86,7 @@ func (s *site) reads(w markedWork) map[string][]request {
 		"listMessages":    queries("", "", "unresolved=true"),
 		"messageContent":  fills(w.messages...),
 		"trace":           fills(w.cids...),
-		"messageTimeline": queries("key=", "KEY-request", "KEY-letter", "KEY-record", "KEY-write", "KEY-workflow"),
+		"messageTimeline": queries("key=", "KEY-request", "KEY-letter", "KEY-record", "KEY-write", "KEY-workflow", "KEY-link"),
 		"showWorkflowRun": queries("workflow=order&id=", markedRuns...),
 		"listOnce":        queries("lost=", "true", "false"),
 		"showRun":         fills(w.jobRun),

@@ -33,7 +33,6 @@ const (
 	nobody    audience = iota // the message settings hide it
 	readers                   // the roles from messages.read_role, with an audit entry
 	supporter                 // business keys
-	everybody                 // the payload and output of jobs
 )
 
 // mark is a value that [site.sendMarks] sends.
@@ -54,12 +53,15 @@ var marks = map[string]mark{
 	"MARK-step-note":    {readers, "showWorkflowRun"},
 	"MARK-details-note": {readers, "showWorkflowRun"},
 	"MARK-ask-note":     {readers, "listTodoWithContent showWorkflowRun"},
+	"MARK-job":          {readers, "listRuns showRun"},
+	"MARK-path":         {readers, "messageTimeline trace"},
 	"MARK-signal":       {readers, "showWorkflowRun"},
 	"52525 41414":       {readers, "listOnce listTodoWithContent"}, // a written value
 	"31313 21212":       {readers, "listOnce listTodoWithContent"}, // also in the warning of the preceding write
 
 	"HIDDEN-redacted": {nobody, ""},
 	"HIDDEN-none":     {nobody, ""},
+	"HIDDEN-result":   {nobody, ""}, // of ctx.once
 	"HIDDEN-run":      {nobody, ""},
 	"61616 51515":     {nobody, ""}, // written with content=none
 	"62626 42424":     {nobody, ""}, // written with redact
@@ -71,9 +73,10 @@ var marks = map[string]mark{
 	"KEY-letter":   {supporter, "listMessages trace"},
 	"KEY-record":   {supporter, "listMessages listRejectedRecords"},
 	"KEY-workflow": {supporter, "listOnce listWorkflowRuns showWorkflowRun"},
-
-	"OPEN-job": {everybody, "listRuns showRun"},
 }
+
+// unencrypted are the marks that are stored in plaintext: a job run's payload and output, and a span's target.
+var unencrypted = []string{"MARK-job", "MARK-path"}
 
 var allRoles = []odb.Role{odb.Viewer, odb.Support, odb.Operator, odb.Developer, odb.Admin}
 
@@ -85,7 +88,7 @@ type caller struct {
 }
 
 func (c caller) maySee(a audience) bool {
-	return a == everybody || a == supporter && c.role.Includes(odb.Support) || a == readers && c.role.Includes(c.readRole)
+	return a == supporter && c.role.Includes(odb.Support) || a == readers && c.role.Includes(c.readRole)
 }
 
 // searches reports whether the caller is the highest role that an audience excludes. Lower ones find no more.
@@ -98,13 +101,13 @@ func (c caller) searches() bool {
 
 // TestContentNeedsThePermission sends marks through every kind of work, and calls the routes with every role.
 // A new GET without a parameter in its path is covered without an edit. Any other route must be classified in
-// content_routes_test.go.
+// content_routes_test.go or content_unrelated_test.go, and is then called.
 func TestContentNeedsThePermission(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	work := s.sendMarks()
 	routes, reads, actions := s.routes(), s.reads(work), s.actions(work)
-	s.classify(routes, reads, actions)
+	s.classify(routes, reads, slices.Concat(actions, s.unrelated(work), signInActions()))
 	s.wantNoPlaintext()
 
 	returnedBy := map[string][]string{}
@@ -130,14 +133,28 @@ func TestContentNeedsThePermission(t *testing.T) {
 	}
 	s.wantRoutes(returnedBy)
 	s.wantOutcomesAfterRotation()
+	denied := slices.DeleteFunc(slices.Clone(callers), func(c caller) bool { return c.maySee(readers) })
+	s.wantPathTemplate(routes, denied[1])
+	s.callAdminRoutes(routes, denied)
+	s.callUnrelated(routes, s.unrelated(work), denied)
 	for _, a := range actions {
-		r := routes[slices.IndexFunc(routes, func(r route) bool { return r.ID == a.id })]
 		for _, c := range callers { // the lowest role that may act finds the work unchanged
-			c.callAll(r, a.requests, false)
+			c.callAll(routeOf(routes, a.id), a.requests, false)
 		}
 	}
 	s.wantNoPlaintext()
 	s.wantResendsCounted()
+	s.callUnrelated(routes, signInActions(), denied)
+}
+
+func routeOf(routes []route, id string) route {
+	return routes[slices.IndexFunc(routes, func(r route) bool { return r.ID == id })]
+}
+
+// wantPathTemplate checks what the support role gets instead of a path with a value.
+func (s *site) wantPathTemplate(routes []route, support caller) {
+	_, timeline := support.call(routeOf(routes, "messageTimeline"), request{query: "key=KEY-link"})
+	kittest.WantText(s.t, timeline, `"target":"POST /con/{id}"`)
 }
 
 // wantResendsCounted checks the audit entry of a decision whose message is skipped, because its input is redacted.
@@ -163,7 +180,7 @@ func (s *site) wantRoutes(returnedBy map[string][]string) {
 		if m.audience == supporter && slices.Contains(got, "support") {
 			s.t.Errorf("the support bundle has %s", text)
 		}
-		if m.audience == supporter || m.audience == everybody {
+		if m.audience == supporter {
 			got = slices.DeleteFunc(got, func(id string) bool { return !slices.Contains(want, id) })
 		}
 		s.equal("the routes that return "+text, got, want)
@@ -172,19 +189,17 @@ func (s *site) wantRoutes(returnedBy map[string][]string) {
 
 // classify adds the default request to reads, and fails for a route that the test does not know.
 func (s *site) classify(routes []route, reads map[string][]request, actions []action) {
-	known := slices.Concat(unrelatedRoutes, bulkRoutes, slices.Collect(maps.Keys(reads)))
+	known := slices.Concat(adminRoutes, slices.Collect(maps.Keys(reads)))
 	for _, a := range actions {
 		known = append(known, a.id)
 	}
 	for _, r := range routes {
 		switch {
-		case slices.Contains(bulkRoutes, r.ID) && r.Role != odb.Admin:
-			s.t.Errorf("%s copies all content, but requires only the role %s", r.ID, r.Role)
 		case slices.Contains(known, r.ID):
 		case r.method == http.MethodGet && !strings.Contains(r.path, "{"):
 			reads[r.ID] = []request{{}}
 		default:
-			s.t.Errorf("%s is not classified: add it to reads, actions or unrelatedRoutes in content_routes_test.go", r.ID)
+			s.t.Errorf("%s is not classified: add it to reads, actions, unrelated or adminRoutes", r.ID)
 		}
 	}
 	for _, id := range known {
@@ -205,7 +220,7 @@ func (s *site) newCallers(readRole odb.Role) (all []caller) {
 	return all
 }
 
-// wantOutcomesAfterRotation checks that the unknown outcomes remain readable when the old key is deleted.
+// wantOutcomesAfterRotation checks that the unknown outcomes and results remain readable when the old key is deleted.
 func (s *site) wantOutcomesAfterRotation() {
 	ctx := s.t.Context()
 	var r client.Rotation
@@ -217,31 +232,38 @@ func (s *site) wantOutcomesAfterRotation() {
 	}
 	listed := kittest.Must(s.API.OnceRecords(ctx, client.OnceQuery{Lost: true}))(s.t)
 	kittest.WantText(s.t, kittest.JSON(s.t, listed), "52525 41414", "KEY-write", "KEY-once")
+	s.equal("the length of the stored result", s.book("other"), fmt.Sprint(len("HIDDEN-result")))
 }
 
 // callAll returns the marks in the responses, and checks that the caller may see them. With mustWork, an
 // administrator must get a success, so that the requests are known to reach the handler.
 func (c caller) callAll(r route, requests []request, mustWork bool) (found []string) {
-	worked, last, readContent := false, "", false
+	worked, last := false, ""
 	for _, q := range requests {
 		status, body := c.call(r, q)
 		worked, last = worked || status < http.StatusBadRequest, body
-		for text, m := range marks {
-			if !containsMark(body, text) || strings.Contains(q.query, text) {
-				continue
-			}
-			found = append(found, text)
-			readContent = readContent || m.audience == readers
-			if !c.maySee(m.audience) {
-				c.t.Errorf("%s returns %s to %s: %.2000s", r.ID, text, c.account, body)
-			}
-		}
+		found = append(found, c.marksIn(r, q, body)...)
 	}
+	readContent := slices.ContainsFunc(found, func(text string) bool { return marks[text].audience == readers })
 	if mustWork && len(requests) > 0 && c.role == odb.Admin && !worked {
 		c.t.Errorf("no request for %s works; correct it in content_routes_test.go: %.300s", r.ID, last)
 	}
 	if readContent && !c.isAudited(r) {
 		c.t.Errorf("%s has returned content to %s without an audit entry", r.ID, c.account)
+	}
+	return found
+}
+
+// marksIn returns the marks in a response, and checks that the caller may see them.
+func (c caller) marksIn(r route, q request, body string) (found []string) {
+	for text, m := range marks {
+		if !containsMark(body, text) || strings.Contains(q.query, text) {
+			continue
+		}
+		found = append(found, text)
+		if !c.maySee(m.audience) {
+			c.t.Errorf("%s returns %s to %s: %.2000s", r.ID, text, c.account, body)
+		}
 	}
 	return found
 }
@@ -316,6 +338,9 @@ func (c caller) call(r route, q request) (int, string) {
 	req := kittest.Must(http.NewRequestWithContext(c.t.Context(), r.method, c.Control+path+"?"+q.query, body))(c.t)
 	req.Header.Set("Authorization", "Bearer "+c.token)
 	req.Header.Set("Content-Type", "application/json")
+	if q.version > 0 {
+		req.Header.Set("If-Match", fmt.Sprintf(`"%d"`, q.version))
+	}
 	resp, err := c.admin.Do(req)
 	c.must(err)
 	defer resp.Body.Close()
@@ -360,10 +385,10 @@ func (s *site) wantNoPlaintext() {
 		if strings.HasPrefix(filepath.Join(s.Dir, path), s.in) {
 			continue
 		}
-		for text, m := range marks {
+		for text := range marks {
 			switch {
 			case !containsMark(data, text):
-			case m.audience == everybody:
+			case slices.Contains(unencrypted, text):
 				foundOpen = foundOpen || strings.Contains(path, "odb")
 			default:
 				s.t.Errorf("%s has %s in plaintext", path, text)

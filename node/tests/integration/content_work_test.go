@@ -33,6 +33,8 @@ export const dose = service({ name: "dose", handle(ctx, o: any) {
   const write = (address: number, values: number[]) => ctx.conn.modbus("plc").write({ table: "holding", address, values });
   try { write(1, o.pin); } finally { write(10, o.reset); }
 } });
+export const link = service({ name: "link", handle: (ctx, o: any) => ctx.conn.http("partner").post("/con/{id}", { params: { id: "MARK-" + o.part } }).status });
+export const book = service({ name: "book", handle: (ctx, o: any) => ctx.once("book", () => "HIDDEN-" + o.part).length });
 export const quote = service({ name: "quote", handle: (ctx, o: any) => o.note.replace("run", "step") });
 export const decline = service({ name: "decline", handle(ctx, o: any) {
   throw new ServiceError("marked.declined", "declined", 402, o.note.replace("run", "details"));
@@ -59,6 +61,8 @@ const markedDefinitions = `
 - {kind: channel, name: dose-none, spec: {method: POST, path: /dose-none, service: dose, messages: {content: none}}}
 - {kind: channel, name: dose-redact, spec: {method: POST, path: /dose-redact, service: dose, messages: {redact: [pin]}}}
 - {kind: channel, name: order, spec: {method: POST, path: /order, service: order, track: {patient: patient}, messages: {redact: [iban]}}}
+- {kind: channel, name: link, spec: {method: POST, path: /link, service: link, track: {patient: patient}}}
+- {kind: channel, name: book, spec: {method: POST, path: /book, service: book}}
 - {kind: job, name: nightly, spec: {service: accept, at: "2999-01-01 00:00"}}
 `
 
@@ -92,6 +96,7 @@ func (s *site) sendMarks() markedWork {
 		{"/accept", `{"fail": true, "note": "MARK-request", "patient": "KEY-request", "iban": "HIDDEN-redacted"}`},
 		{"/private", `{"fail": true, "note": "HIDDEN-none"}`},
 		{"/pay", `{"no": 1, "note": "MARK-once", "patient": "KEY-once"}`},
+		{"/link", `{"part": "path", "patient": "KEY-link"}`},
 		{"/dose", `{"pin": [52525, 41414], "reset": [31313, 21212], "patient": "KEY-write"}`},
 		{"/dose-none", `{"pin": [61616, 51515], "reset": [61616, 51515]}`},
 		{"/dose-redact", `{"pin": [62626, 42424], "reset": [0, 0]}`},
@@ -102,16 +107,22 @@ func (s *site) sendMarks() markedWork {
 	}
 	kittest.Must(s.API.Publish(ctx, "queue", client.Publish{Body: []byte(`{"fail": true, "note": "MARK-letter", "patient": "KEY-letter"}`)}))(s.t)
 	kittest.Must(s.API.Publish(ctx, "queue", client.Publish{Body: []byte(`{"note": "MARK-queued"}`), Delay: "1h"}))(s.t)
-	work := markedWork{jobRun: kittest.Must(s.API.RunJob(ctx, "nightly", []byte(`{"note": "OPEN-job"}`)))(s.t).ID}
+	work := markedWork{jobRun: kittest.Must(s.API.RunJob(ctx, "nightly", []byte(`{"note": "MARK-job"}`)))(s.t).ID}
 	started := kittest.Must(client.Call(ctx, s.API, invocations.Invoke, invocations.InvokeInput{Name: "accept", Async: true, Body: []byte(`{"note": "MARK-invoked"}`)}))(s.t)
 	var invocation api.Started
 	s.must(json.Unmarshal(started.Body, &invocation))
 	work.invocation = invocation.CID
 	work.rehearsal = s.rehearseMarkedSample()
+	s.book("result")
 	s.startMarkedRuns()
 	s.dropMarkedFiles(&work)
 	s.findMarkedWork(&work)
 	return work
+}
+
+// book returns the length of the result that ctx.once has stored at the first call.
+func (s *site) book(part string) string {
+	return strings.TrimSpace(s.Do(http.MethodPost, "/book", fmt.Sprintf(`{"part": %q}`, part), "Content-Type", "application/json").Body)
 }
 
 // markedChange drops the note from the response, so the example of its rehearsal has the note.
@@ -167,7 +178,7 @@ func (s *site) dropMarkedFiles(work *markedWork) {
 func (s *site) findMarkedWork(work *markedWork) {
 	s.t.Helper()
 	ctx := s.t.Context()
-	for _, channel := range []string{"accept", "private", "pay", "dose", "dose-none", "dose-redact", "stock"} {
+	for _, channel := range []string{"accept", "private", "pay", "link", "dose", "dose-none", "dose-redact", "stock"} {
 		testkit.Eventually(s.t, channel+" has a message", func() bool {
 			page, err := s.API.Messages(ctx, client.MessageQuery{Channel: channel})
 			return err == nil && len(page.Items) > 0

@@ -203,8 +203,7 @@ func checkContent(c *cell) {
 	}
 }
 
-// readAll returns what a client can read about the cell's work. A denied request adds nothing. It omits
-// the records of job runs, whose payloads are documented as readable by every viewer, like the job's definition.
+// readAll returns what a client can read about the cell's work. A denied request adds nothing.
 func (c *cell) readAll(reader *client.Client) string {
 	ctx := c.t.Context()
 	var all strings.Builder
@@ -213,8 +212,10 @@ func (c *cell) readAll(reader *client.Client) string {
 	for _, m := range kittest.Must(c.API.Messages(ctx, client.MessageQuery{Service: c.service}))(c.t).Items {
 		ids = append(ids, m.ID)
 		trace, err := reader.Trace(ctx, m.CID)
-		trace.Runs = nil
 		add(trace, err)
+		for _, run := range trace.Runs {
+			add(reader.Run(ctx, run.ID))
+		}
 	}
 	for _, record := range c.awaitTodoItem().Records {
 		ids = append(ids, record.ID)

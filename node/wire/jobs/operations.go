@@ -203,7 +203,7 @@ var ListRuns = wire.Op[ListRunsInput, api.List[api.Run]]{
 	Method:  http.MethodGet,
 	Path:    "/runs",
 	Role:    odb.Viewer,
-	Summary: "List job runs and their outcomes, newest first.",
+	Summary: "List job runs and their outcomes, newest first. Payloads and outputs require messages.read_role, and reading them is audited.",
 }
 
 // ShowRun is GET /runs/{id}.
@@ -212,7 +212,7 @@ var ShowRun = wire.Op[wire.ID, api.Run]{
 	Method:  http.MethodGet,
 	Path:    "/runs/{id}",
 	Role:    odb.Viewer,
-	Summary: "Get a job run, including the end of the service's response.",
+	Summary: "Get a job run. Its payload and the end of the service's response require messages.read_role, and reading them is audited.",
 }
 
 // CancelRun is POST /runs/{id}/cancel.

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// The values of [api.OnceRecord.Withheld].
+// The values of [api.OnceRecord.Withheld] and [api.Run.Withheld].
 const (
 	WithheldRole     = "role"     // the caller's role is below messages.read_role
 	WithheldSettings = "settings" // messages.content=none or messages.redact applies

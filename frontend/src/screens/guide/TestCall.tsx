@@ -11,9 +11,9 @@ import type { Plan } from './plan'
 import { parseInput } from './validate'
 
 async function run(cluster: string, job: string): Promise<string> {
-  const { state, reason, output } = await runToEnd(cluster, job)
+  const { state, reason, output, withheld } = await runToEnd(cluster, job)
   if (state !== 'done') throw new Error(reason ?? state)
-  return output ?? ''
+  return output ?? (withheld ? t(withheld === 'role' ? 'jobs.withheld.role' : 'jobs.withheld.settings') : '')
 }
 
 const invoke = async (cluster: string, service: string, input: unknown) =>

@@ -32,6 +32,7 @@ export function RunBox({ cluster, id, ask, close }: { cluster: Cluster; id: stri
             <Facts cluster={cluster} run={one} />
             <Text title={t('jobs.payload')} text={one.payload === undefined || one.payload === null ? '' : writeJSON(one.payload, 2)} />
             <Text title={t('jobs.output', { size: number(one.output_size ?? 0) })} text={one.output ?? ''} />
+            {one.withheld && <p className="quiet small">{t(one.withheld === 'role' ? 'jobs.withheld.role' : 'jobs.withheld.settings')}</p>}
           </>
         )}
       </Shown>

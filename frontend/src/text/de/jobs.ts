@@ -155,6 +155,8 @@ export const jobs = {
   'jobs.way.weekday': 'Montag bis Freitag um',
   'jobs.weekday': 'Wochentag',
   'jobs.when': 'Zeitplan',
+  'jobs.withheld.role': 'Ihre Rolle darf Eingabe und Antwort nicht lesen.',
+  'jobs.withheld.settings': 'Die Nachrichteneinstellungen verbergen die Eingabe oder die Antwort.',
   'jobs.why': 'Warum lief er nicht?',
   'jobs.why.ask': 'Prüfen',
   'jobs.why.at': 'Wann (Zeitzone {zone})',

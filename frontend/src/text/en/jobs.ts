@@ -154,6 +154,8 @@ export const jobs = {
   'jobs.way.weekday': 'Monday to Friday at',
   'jobs.weekday': 'Day of the week',
   'jobs.when': 'Schedule',
+  'jobs.withheld.role': 'Your role may not read the payload and the response.',
+  'jobs.withheld.settings': 'The message settings hide the payload or the response.',
   'jobs.why': 'Why did it not run?',
   'jobs.why.ask': 'Explain',
   'jobs.why.at': 'When (time zone {zone})',

@@ -126,7 +126,8 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 	trace.Tell(ctx, p.header)
 	trace.SetMethod(ctx, p.method)
 	if !r.Described {
-		trace.SetTarget(ctx, r.describe(ctx, h.base, p.method))
+		target, template := r.describe(ctx, h.base, p.method)
+		trace.SetTargetWithTemplate(ctx, target, template)
 	}
 	p.safe = r.Idempotent || slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
 	p.lossIsFinal = r.InOnce && r.Retry != retryKeyed

@@ -38,6 +38,8 @@ type Config struct {
 	Own      []scheduler.Own
 	// IsIntegration is [scheduler.Config.IsIntegration].
 	IsIntegration func(ctx context.Context, snap *odb.Snapshot, service string) (bool, error)
+	// Redact returns what may be stored of a service's response; nil stores it unchanged.
+	Redact func(output []byte) []byte
 	// Payloads is how many bytes the payloads of runs in hand may have together; 0: any number.
 	Payloads int64
 	// OnNews is told, in a few words, of what happened to a node or to the schedule.
@@ -77,7 +79,7 @@ func New(cfg Config) (*Schedule, error) {
 		}
 		return nil
 	}
-	s.worker = crew.New(crew.Config{Do: callFor(cfg.Invoker, cfg.Limits, s.releasesRuns), Takes: takes, Track: s.track, Payloads: cfg.Payloads})
+	s.worker = crew.New(crew.Config{Do: s.call, Takes: takes, Track: s.track, Payloads: cfg.Payloads})
 	s.nodes = &nodes{peers: cfg.Peers, own: s.worker, takes: takes, revision: cfg.Revision}
 	s.figures = newFigures()
 	var err error
@@ -91,6 +93,15 @@ func New(cfg Config) (*Schedule, error) {
 		IsIntegration: cfg.IsIntegration,
 	})
 	return s, err
+}
+
+// call makes one attempt at a run. It redacts the response while that is complete: only its end is stored.
+func (s *Schedule) call(ctx context.Context, o crew.Order) crew.Outcome {
+	out := callFor(s.cfg.Invoker, s.cfg.Limits, s.releasesRuns)(ctx, o)
+	if s.cfg.Redact != nil && len(out.Output) > 0 {
+		out.Output = s.cfg.Redact(out.Output)
+	}
+	return out
 }
 
 // track lists a run as running work until done is called.

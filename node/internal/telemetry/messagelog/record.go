@@ -107,6 +107,7 @@ type storedSpan struct {
 	Version   string `json:"v,omitempty"`
 	Operation string `json:"d,omitempty"`
 	Target    string `json:"g,omitempty"`
+	Template  string `json:"gt,omitempty"`
 	Result    string `json:"r,omitempty"`
 	Start     int64  `json:"b"` // microseconds after the message arrived
 	Took      int64  `json:"t"` // microseconds
@@ -154,7 +155,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		r.summary.Spans[i] = storedSpan{
 			Parent: s.Parent, Kind: string(s.Kind), Name: s.Name, Version: s.Version, Operation: s.Operation, Target: truncate(s.Target), Result: s.Result,
 			Start: s.Began.Microseconds(), Took: s.Took.Microseconds(), Code: s.Fault.Code, Error: truncate(s.Fault.Message), Location: s.Fault.Place,
-			Cause: s.Fault.Cause,
+			Cause: s.Fault.Cause, Template: truncate(s.Template),
 		}
 	}
 	if r.summary.Location != "" {
@@ -201,7 +202,7 @@ func (r *record) size() int64 {
 		n += len(c.Original) + len(c.Edited)
 	}
 	for i := range r.summary.Spans {
-		n += 150 + len(r.summary.Spans[i].Error) + len(r.summary.Spans[i].Target)
+		n += 150 + len(r.summary.Spans[i].Error) + len(r.summary.Spans[i].Target) + len(r.summary.Spans[i].Template)
 	}
 	for _, key := range r.keys {
 		n += 40 + len(key.Name) + len(key.Value)
@@ -280,7 +281,7 @@ func (r *record) spans(node, tag string) []api.Span {
 	for i, e := range s.Spans {
 		out = append(out, api.Span{
 			ID: spanID(s.Trace, i), Parent: spanID(s.Trace, e.Parent), Message: id, Node: node, Kind: e.Kind, Name: e.Name, Operation: e.Operation, Target: e.Target, Result: e.Result, Version: e.Version,
-			Start: r.at.Add(time.Duration(e.Start) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Location,
+			Start: r.at.Add(time.Duration(e.Start) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Location, Template: e.Template,
 		})
 	}
 	return out

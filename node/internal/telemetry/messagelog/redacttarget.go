@@ -31,9 +31,10 @@ func (r *record) redactTargets(input []byte) {
 	}
 	replacer := strings.NewReplacer(pairs...)
 	for i, s := range r.summary.Spans {
-		r.summary.Spans[i].Target = replacer.Replace(s.Target)
+		span := &r.summary.Spans[i]
+		span.Target, span.Template = replacer.Replace(s.Target), replacer.Replace(s.Template)
 		if !complete && s.Target != "" {
-			r.summary.Spans[i].Target = redactedText
+			span.Target, span.Template = redactedText, ""
 		}
 	}
 }

@@ -21,12 +21,16 @@ import (
 // lateAfter is how long after its time a call begins late.
 const lateAfter = 10 * time.Second
 
-// RunOf converts a run for a response. It does not withhold the error.
+// RunOf converts a run for a response. It omits the payload and the output, except that of a built-in job, and
+// does not withhold the error.
 func RunOf(r odb.Run) api.Run {
 	out := api.Run{
 		ID: r.ID, Job: r.Name, Planned: r.Planned, Origin: string(r.Origin), State: string(r.State), Reason: r.Reason,
 		Started: r.Started, Finished: r.Finished, Node: r.Node, Term: r.Term, Attempt: r.Attempt, CID: r.CID, Service: r.Service, Version: r.Version,
-		By: r.By, After: r.After, Payload: r.Payload, Size: r.Size, Output: r.Output, Own: r.Own,
+		By: r.By, After: r.After, Size: r.Size, Own: r.Own,
+	}
+	if r.Own {
+		out.Output = r.Output
 	}
 	if r.Started.IsZero() {
 		return out
@@ -87,7 +91,6 @@ func (h *Handlers) lastRuns(c *endpoint.Call, jobs []api.Job) error {
 // lastOf shows a run in a list of jobs.
 func lastOf(r odb.Run) *api.Run {
 	shown := RunOf(r)
-	shown.Output, shown.Payload = "", nil
 	return &shown
 }
 
@@ -130,7 +133,7 @@ func (h *Handlers) listRuns(c *endpoint.Call, in jobs.ListRunsInput) (api.List[a
 			out.Next = runs[limit-1].ID
 			break
 		}
-		out.Items = append(out.Items, RunOf(visibleRun(c, r)))
+		out.Items = append(out.Items, runWithContent(c, r))
 	}
 	return out, nil
 }
@@ -176,7 +179,7 @@ func runQuery(in jobs.ListRunsInput) (odb.RunQuery, error) {
 
 func (h *Handlers) showRun(c *endpoint.Call, in wire.ID) (api.Run, error) {
 	r, err := h.Env.Store.RunByID(c.Context(), in.ID)
-	return RunOf(visibleRun(c, r)), err
+	return runWithContent(c, r), err
 }
 
 // cancelRun ends a run that waits or runs.

@@ -51,7 +51,9 @@ func (h Handlers) listMessages(c *endpoint.Call, in messages.ListMessagesInput) 
 }
 
 func (h Handlers) messageTimeline(c *endpoint.Call, in messages.MessageTimelineInput) (api.Timeline, error) {
-	return h.Messages.Timeline(c.Context(), in.Key)
+	timeline, err := h.Messages.Timeline(c.Context(), in.Key)
+	restrictTargets(c, timeline.Calls)
+	return timeline, err
 }
 
 func (h Handlers) messageContent(c *endpoint.Call, in wire.ID) (api.MessageContent, error) {
@@ -68,6 +70,7 @@ func (h Handlers) trace(c *endpoint.Call, in messages.TraceInput) (api.Trace, er
 	if err != nil {
 		return api.Trace{}, err
 	}
+	restrictTargets(c, t.Spans)
 	t.Requests = h.Cluster.Failed(c.Context(), in.CID).Items
 	runs, err := odb.RunsWithCID(c.Context(), c.Env.Store, in.CID)
 	if err != nil && odb.KindOf(err) != odb.Unavailable { // then the rest is worth to be told

@@ -1,0 +1,135 @@
+package integration_test
+
+import (
+	"net/http"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/odb"
+)
+
+// unrelated returns requests for the routes that have no access to the records of work, in an order in which
+// they work. They change or check the configuration or the cluster, or process only what their caller sends.
+func (s *site) unrelated(w markedWork) (all []action) {
+	add := func(id string, q request) { all = append(all, action{id, []request{q}}) }
+	reject := func(fill string, ids string) {
+		for id := range strings.FieldsSeq(ids) {
+			add(id, request{fill: fill, body: struct{}{}, rejected: true})
+		}
+	}
+	revision := kittest.Must(s.API.Status(s.t.Context()))(s.t).Revision
+	documents := func(name string) []api.Document {
+		return []api.Document{{Name: "a.yaml", Text: "{kind: cache, name: " + name + ", spec: {}}"}}
+	}
+	code := func(text string) api.Package {
+		return client.NewPackage("other", map[string][]byte{"index.ts": []byte(`import { service } from "@signalbox/sdk";
+export const other = service({ name: "other", handle: () => "` + text + `" });`)})
+	}
+
+	add("createDefinition", request{fill: "cache", body: raw(`{"name": "first", "spec": {}}`)})
+	add("putDefinition", request{fill: "cache/first", version: 1, body: raw(`{"spec": {"description": "changed"}}`)})
+	add("renameDefinition", request{fill: "cache/first", version: 2, body: api.RenameDefinition{Name: "second"}})
+	add("deleteDefinition", request{fill: "cache/second", version: 3})
+	add("plan", request{body: api.PlanRequest{Documents: documents("applied")}})
+	add("apply", request{body: api.ApplyRequest{Documents: documents("applied")}})
+	add("planMerge", request{body: api.MergeRequest{Documents: documents("merged"), Untracked: true}})
+	add("merge", request{body: api.MergeRequest{Documents: documents("merged"), Untracked: true, Answers: api.MergeAnswers{Take: []string{"cache/merged"}}}})
+	add("revert", request{body: api.RevertRequest{Revision: revision + 5, DryRun: true}})
+	add("rollback", request{body: api.RollbackRequest{Revision: revision, DryRun: true}})
+	add("acceptRevision", request{body: api.AcceptRequest{}})
+	reject("", "discardDrift")
+
+	add("checkPackages", request{body: api.CheckRequest{Packages: []api.Package{code("a")}}})
+	add("testPackage", request{body: api.TestRequest{Package: code("a")}})
+	all = append(all, action{"deploy", bodies([]string{"a", "b"}, func(text string) api.DeployRequest {
+		return api.DeployRequest{Packages: []api.Package{code(text)}}
+	})})
+	add("rollbackService", request{fill: "other", body: api.RollbackService{}})
+	add("previewSample", request{body: api.SampleRequest{Channel: raw(`{"method": "POST", "path": "/accept", "service": "accept", "body": "json"}`), Name: "a.json", Sample: []byte("{}")}})
+	add("starterCode", request{body: integrations.CodeRequest{Name: "starter", Language: "typescript", Target: "http", Connection: "partner"}})
+	all = append(all, action{"describeTarget", []request{
+		{body: integrations.DescribeRequest{Model: w.model, Target: new(0)}},
+		{body: integrations.DescribeRequest{Model: w.model, Target: new(0), Sample: &integrations.Sample{Message: w.samples[0]}, Match: true}, rejected: true},
+	}})
+	opened := kittest.Must(client.Call(s.t.Context(), s.API, integrations.OpenIntegration, wire.Name{Name: "stock"}))(s.t)
+	add("saveIntegration", request{body: integrations.SaveRequest{Model: opened.Model, Base: opened.Base, DryRun: true, Overwrite: true}})
+	reject("", "describeWSDL generateClient parseRegisterList connectMailbox")
+
+	add("ping", request{fill: "outgoing/rows"})
+	add("testConnection", request{body: api.TestConnection{Name: "rows", Spec: raw(`{"type": "sql", "driver": "sqlite", "database": "rows.sqlite"}`)}})
+	add("verifyConnection", request{fill: "rows"})
+	add("listTables", request{fill: "rows"})
+	add("listColumns", request{fill: "rows", query: "table=absent", rejected: true})
+	reject("plc", "readRegisters browseConnection generateClientCertificate")
+
+	add("putKeyValue", request{fill: "k", body: api.SetKeyValue{Value: raw("1")}})
+	add("showKeyValue", request{fill: "k"})
+	add("deleteKeyValue", request{fill: "k"})
+	add("importDictionary", request{fill: "units", body: api.ImportDictionary{Table: []byte("erp,shop\nST,piece\n")}})
+	add("exportDictionary", request{fill: "units"})
+	add("translate", request{fill: "units", query: "from=erp&to=shop&code=ST"})
+
+	add("pauseSchedule", request{body: struct{}{}})
+	add("resumeSchedule", request{})
+	add("previewJob", request{body: api.PreviewJob{Spec: raw(`{"service": "accept", "cron": "0 * * * *"}`)}})
+	add("backfill", request{fill: "nightly", body: api.Backfill{From: time.Now().Add(-2 * time.Hour), To: time.Now().Add(-time.Hour), DryRun: true}})
+	reject("stock/api", "pauseTargetQueue resumeTargetQueue")
+	reject("accept", "listTools")
+
+	add("muteAlerts", request{body: api.MuteRequest{For: "1m"}})
+	add("listRenewals", request{})
+	add("setRotation", request{fill: s.Name, body: api.SetRotation{Rotation: odb.Online}})
+	add("setWeight", request{fill: s.Name, body: api.SetWeight{Weight: new(1)}})
+	add("beginRestart", request{body: api.BeginRestart{Nodes: []string{"absent"}}, rejected: true})
+	reject("absent", `acknowledgeAlert unmuteAlerts testNotifier showConsent startConsent finishConsent
+		renewCertificate describeCertificates readCertificateFiles restartNode abortRestart showODBGroup`)
+	return all
+}
+
+// signInActions are the unrelated routes that come last: failed sign-ins delay further requests, and signing out
+// can end the caller's token.
+func signInActions() (all []action) {
+	for id := range strings.FieldsSeq(`startEnrollment enableSecondFactor disableSecondFactor changePassword
+		commitToJoin join joinAsWitness startOIDC finishOIDC claim renewSignIn signIn signOut`) {
+		all = append(all, action{id, []request{{body: struct{}{}, rejected: true}}})
+	}
+	return all
+}
+
+// callAdminRoutes checks that the administrators' routes deny each of the callers.
+func (s *site) callAdminRoutes(routes []route, callers []caller) {
+	for _, id := range adminRoutes {
+		r, q := routeOf(routes, id), request{fill: "absent/absent"}
+		for _, c := range callers {
+			status, body := c.call(r, q)
+			c.marksIn(r, q, body)
+			if status != http.StatusForbidden {
+				s.t.Errorf("%s responds to %s with %d %.300s, want 403", id, c.account, status, body)
+			}
+		}
+	}
+}
+
+// callUnrelated sends each request as each of the callers. It must reach its handler for one of them.
+func (s *site) callUnrelated(routes []route, unrelated []action, callers []caller) {
+	for _, a := range unrelated {
+		r := routeOf(routes, a.id)
+		for _, q := range a.requests {
+			reached, last := false, ""
+			for _, c := range callers {
+				status, body := c.call(r, q)
+				c.marksIn(r, q, body)
+				admitted := r.Role == "" || status != http.StatusUnauthorized && c.role.Includes(r.Role)
+				reached, last = reached || status < http.StatusBadRequest || q.rejected && admitted, body
+			}
+			if !reached {
+				s.t.Errorf("the request for %s does not work; correct it in content_unrelated_test.go: %.300s", a.id, last)
+			}
+		}
+	}
+}
