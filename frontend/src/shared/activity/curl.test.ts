@@ -58,7 +58,7 @@ it('calls curl.exe in one line on Windows', () => {
   expect(curlOf('http://h', { path: '/o' }, undefined, { username: 'a$b' }).command).toBe('curl.exe http://h/o -u "a`$b:$PASSWORD"')
 })
 
-test('a signed channel takes no input from its URL, unless it is set to merge', () => {
+it('a signed channel takes no input from its URL, unless it is set to merge', () => {
   const security = [{ type: 'basic' }, { type: 'hmac' }]
   expect(withParams({}, security).params).toBe('separate')
   expect(withParams({ params: 'merge' }, security).params).toBe('merge')
