@@ -43,6 +43,7 @@ export const other = service({ name: "other", handle: () => "` + text + `" });`)
 	add("rollback", request{body: api.RollbackRequest{Revision: revision, DryRun: true}})
 	add("acceptRevision", request{body: api.AcceptRequest{}})
 	reject("", "discardDrift")
+	reject("channel/accept", "reviewSetting")
 
 	add("checkPackages", request{body: api.CheckRequest{Packages: []api.Package{code("a")}}})
 	add("testPackage", request{body: api.TestRequest{Package: code("a")}})
