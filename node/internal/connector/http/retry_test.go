@@ -64,7 +64,6 @@ func TestRetriesOnlyWhereSafe(t *testing.T) {
 		"POST on request":    {`,"text":"b","retry":true` + key, []int{503, 200}, 200, 2},
 		"PATCH on request":   {`,"method":"PATCH","text":"b","retry":true` + key, []int{503, 200}, 200, 2},
 		"500 is an answer":   {``, []int{500, 200}, 500, 1},
-		"429 is an answer":   {``, []int{429, 200}, 429, 1},
 		"404 is an answer":   {``, []int{404, 200}, 404, 1},
 		"unknown method":     {`,"method":"LOCK"`, []int{503, 200}, 503, 1},
 		"GET with a body":    {`,"method":"GET","text":"b"`, []int{503, 200}, 200, 2},
@@ -271,7 +270,7 @@ func TestBreaker(t *testing.T) {
 	t.Parallel()
 	far := &script{statuses: []int{200}}
 	s := connectortest.Peer(t, far.ServeHTTP)
-	b := httpBox(t, s.URL, `,"retries":0,"breaker":{"failures":3,"open_for":"1h"}`)
+	b := httpBox(t, s.URL, `,"retries":0,"wait_throttled":false,"breaker":{"failures":3,"open_for":"1h"}`)
 	set := func(status int) {
 		far.mu.Lock()
 		defer far.mu.Unlock()

@@ -98,14 +98,18 @@ func TestThrottling(t *testing.T) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		}
 	}).URL
-	const enabled = `,"retry_throttled":true`
+	const (
+		noWait  = `,"wait_throttled":false`
+		enabled = noWait + `,"retry_throttled":true`
+	)
 	for name, tc := range map[string]struct {
 		settings, args string
 		status         string
 		requests       int32
 		wait           time.Duration
 	}{
-		"by default":          {"", "", "429", 1, 0},
+		"by default":          {"", `,"path":"?wait=0.3","json":1`, "200", 2, 300 * time.Millisecond},
+		"neither setting":     {noWait, "", "429", 1, 0},
 		"POST":                {enabled, `,"path":"?wait=0.3","json":1`, "200", 2, 300 * time.Millisecond},
 		"retry: false":        {enabled, `,"retry":false`, "429", 1, 0},
 		"beyond the deadline": {enabled, `,"path":"?wait=7200","timeout_ms":3600000`, "429", 1, 0},

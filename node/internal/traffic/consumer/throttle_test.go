@@ -104,8 +104,6 @@ func runLimited(t *testing.T, q *quota, messages, requestsEach int, connection, 
 	return r
 }
 
-const waitThrottled = `,"wait_throttled":true`
-
 func TestThrottledBacklogUsesNoAttempts(t *testing.T) {
 	testkit.NoRerun(t)
 	for name, c := range map[string]struct {
@@ -118,7 +116,7 @@ func TestThrottledBacklogUsesNoAttempts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			testkit.Bubble(t, func(t *testing.T) {
-				r := runLimited(t, c.quota, 40, 1, waitThrottled, `,"attempts":1,"max_in_flight":8`)
+				r := runLimited(t, c.quota, 40, 1, "", `,"attempts":1,"max_in_flight":8`)
 				pass(5500 * time.Millisecond)
 				r.wantPaused("crm is throttled", base.CauseThrottled, "connection", "crm")
 				pass(10 * time.Minute)
@@ -133,7 +131,7 @@ func TestRepeatedWritesUseAttempts(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Bubble(t, func(t *testing.T) {
 		q := &quota{requests: 1, window: time.Minute}
-		r := runLimited(t, q, 1, 2, waitThrottled, `,"attempts":3`)
+		r := runLimited(t, q, 1, 2, "", `,"attempts":3`)
 		pass(time.Hour)
 		q.want(t, 3, 3)
 		wantList(t, "verdicts", r.broker.verdicts(), "0 dead")
@@ -143,7 +141,7 @@ func TestRepeatedWritesUseAttempts(t *testing.T) {
 func TestHoldSparesOtherPartners(t *testing.T) {
 	testkit.Bubble(t, func(t *testing.T) {
 		q := &quota{requests: 5, used: 5, window: time.Hour, resets: time.Now().Add(time.Hour)}
-		r := runLimited(t, q, 5, 1, waitThrottled, `,"attempts":1,"max_in_flight":2`)
+		r := runLimited(t, q, 5, 1, "", `,"attempts":1,"max_in_flight":2`)
 		pass(10500 * time.Millisecond)
 		r.wantPaused("crm is throttled; they use no attempts", base.CauseThrottled)
 		r.broker.publish("", otherPartner)
@@ -159,7 +157,7 @@ func TestMaxWaitBoundsThrottling(t *testing.T) {
 	for window, want := range map[time.Duration]string{time.Second: "1 done", time.Hour: "1 dead"} {
 		testkit.Bubble(t, func(t *testing.T) {
 			q := &quota{requests: 1, window: window, retryAfter: new(365 * 24 * time.Hour)}
-			r := runLimited(t, q, 2, 1, waitThrottled, `,"attempts":2,"max_wait":"1m"`)
+			r := runLimited(t, q, 2, 1, "", `,"attempts":2,"max_wait":"1m"`)
 			pass(59 * time.Second)
 			q.want(t, 1, 1)
 			pass(5 * time.Second)
@@ -173,7 +171,7 @@ func TestMaxWaitBoundsThrottling(t *testing.T) {
 
 func TestThrottledMessageIsReturnedOnStop(t *testing.T) {
 	testkit.Bubble(t, func(t *testing.T) {
-		r := runLimited(t, &quota{window: time.Hour}, 1, 1, waitThrottled, `,"attempts":1`)
+		r := runLimited(t, &quota{window: time.Hour}, 1, 1, "", `,"attempts":1`)
 		pass(time.Minute)
 		r.stop()
 		wantList(t, "verdicts", r.broker.verdicts(), "0 returned")

@@ -34,6 +34,15 @@ redis.call("SET", KEYS[1], "1")
 redis.call("PEXPIRE", KEYS[1], string.format("%.0f", wanted))
 return wanted`
 
+// anyHoldKey outlasts every hold, so that one request to Redis can show that no connection has one.
+const anyHoldKey = "throttle:hold:any"
+
+// anyHold reports whether Redis may have a hold for some connection.
+func (m *Manager) anyHold(ctx context.Context) bool {
+	left, _ := m.eval(ctx, holdScript, anyHoldKey, 0, 0)
+	return left > 0
+}
+
 // hold is the pause that a remote system has asked for, and the ramp-up after it.
 type hold struct {
 	m       *Manager
@@ -58,6 +67,12 @@ func (h *hold) remaining() time.Duration {
 	return max(time.Until(h.until), 0)
 }
 
+// isIdle reports whether this node has neither a hold nor a change to publish.
+func (h *hold) isIdle() bool {
+	wanted, _ := h.unpublished()
+	return wanted == 0 && h.remaining() == 0
+}
+
 // sync publishes local changes, reads those of other nodes, and returns the remaining time.
 func (h *hold) sync(ctx context.Context) time.Duration {
 	if h.enabled {
@@ -75,6 +90,9 @@ func (h *hold) exchange(ctx context.Context) {
 	}
 	left, ok := h.m.eval(ctx, holdScript, h.key, wanted, h.remaining().Milliseconds())
 	h.syncedAt = time.Now()
+	if left > 0 {
+		h.m.eval(ctx, holdScript, anyHoldKey, left, 0)
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !ok || changes != h.changes {

@@ -36,9 +36,12 @@ func (t *Ticket) admitJob(ctx context.Context, c *service.Call) error {
 	if deadline, ok := ctx.Deadline(); ok {
 		j.latestTurn = time.Now().Add(time.Until(deadline) / 3)
 	}
-	for name := range t.m.active.Load().limiters {
-		if err := j.awaitHold(ctx, name); err != nil {
-			return err
+	held := t.m.anyHold(ctx)
+	for name, l := range t.m.active.Load().limiters {
+		if held || !l.hold.isIdle() {
+			if err := j.awaitHold(ctx, name); err != nil {
+				return err
+			}
 		}
 		if err := j.awaitTurn(ctx, name); err != nil {
 			return err
@@ -127,10 +130,19 @@ func (t *Ticket) jobUses(ctx context.Context, job *service.Job, name string) boo
 // Run exchanges holds and reserved slots with Redis until ctx ends, so that a node without traffic knows them too.
 func (m *Manager) Run(ctx context.Context) {
 	for m.cfg.Redis != nil && backoff.Sleep(ctx, 2*pollEvery) {
-		for _, l := range m.active.Load().limiters {
-			if l.hold.sync(ctx); l.rate != nil {
-				l.rate.take(ctx, opSync, 0)
-			}
+		m.refresh(ctx)
+	}
+}
+
+func (m *Manager) refresh(ctx context.Context) {
+	limiters := m.active.Load().limiters
+	held := len(limiters) > 0 && m.anyHold(ctx)
+	for _, l := range limiters {
+		if held || !l.hold.isIdle() {
+			l.hold.sync(ctx)
+		}
+		if l.rate != nil {
+			l.rate.take(ctx, opSync, 0)
 		}
 	}
 }

@@ -128,6 +128,28 @@ func TestIdleNodeReportsAHold(t *testing.T) {
 	testkit.Eventually(t, "the hold is known", func() bool { return idle.HeldFor("crm") > 0 })
 }
 
+// countingRedis has no keys, and counts its requests.
+type countingRedis struct{ requests int }
+
+func (r *countingRedis) Eval(context.Context, string, string, ...any) (any, error) {
+	r.requests++
+	return int64(0), nil
+}
+
+func TestUnthrottledConnectionsShareOneRequest(t *testing.T) {
+	redis := new(countingRedis)
+	m, limiters := oneOfThree(redis), map[string]*limiter{}
+	for _, name := range []string{"crm", "erp", "shop"} {
+		limiters[name] = &limiter{name: name, hold: hold{m: m, key: name, enabled: true}}
+	}
+	m.active.Store(&table{limiters: limiters, usages: map[consumer]*usage{}})
+	m.refresh(t.Context())
+	_, err := m.RunJob(t.Context(), &service.Call{Job: &service.Job{Name: "j", Attempt: 1}}, func(context.Context) error { return nil })
+	if err != nil || redis.requests != 2 {
+		t.Errorf("got %d requests, %v; want one for the refresh and one for the job", redis.requests, err)
+	}
+}
+
 func TestLimitsOutlastRedis(t *testing.T) {
 	m, ctx := oneOfThree(startRedis(t)), t.Context()
 	limit := odb.OutgoingRateLimit{Requests: 1, Per: odb.Duration(time.Hour), Burst: 1}

@@ -57,6 +57,7 @@ type table struct {
 // limiter belongs to one version of one connection.
 type limiter struct {
 	name     string
+	limit    odb.OutgoingRateLimit
 	hold     hold
 	rate     *rate         // nil without a rate limit
 	turn     chan struct{} // held by the next message to be admitted
@@ -84,9 +85,9 @@ func (m *Manager) Apply(snap *odb.Snapshot) {
 		if isMail {
 			key += ":" + accountDigest(snap, d.S)
 		}
-		if l == nil || l.hold.key != key {
+		if l == nil || l.hold.key != key || l.hold.enabled != holds || l.limit != d.S.RateLimit { // variables can change these
 			l = &limiter{
-				name: d.Name, hold: hold{m: m, key: key, enabled: holds}, rate: newRate(m, d.ID, d.S.RateLimit),
+				name: d.Name, limit: d.S.RateLimit, hold: hold{m: m, key: key, enabled: holds}, rate: newRate(m, d.ID, d.S.RateLimit),
 				turn: make(chan struct{}, 1), refunded: make(chan struct{}, 1), isMail: isMail,
 			}
 		}
