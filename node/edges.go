@@ -133,6 +133,7 @@ func (n *Node) newIntake() (*consumer.Manager, error) {
 		DataDir:           n.cfg.Dir,
 		Members:           func() ([]string, bool) { return n.roster.Names() },
 		NodeRemoved:       func(name string) bool { return n.roster.Left(name) },
+		Upgrading:         func() bool { return n.safeDefaults.Lacking() },
 		AdoptFailures:     n.messages.Adopt,
 		PredatesPositions: feature.Predates(n.store, feature.StoredPositions),
 		SpecBeforeUpgrade: feature.SpecBefore(n.store, feature.SafeDefaults),

@@ -14,6 +14,8 @@ type Subscription struct {
 
 	// Exclusive reports that no other node consumes the channel.
 	Exclusive bool
+	// Upgrading reports whether a member still runs the previous release. It can be nil.
+	Upgrading func() bool
 	// Cursor is the channel's durable position. It is nil unless the link requires a single
 	// consumer; see [Singleton].
 	Cursor Cursor

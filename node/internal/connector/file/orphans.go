@@ -9,7 +9,8 @@ import (
 // These are the nodes that have left the cluster, or all others if this one is the only consumer.
 // A file that cannot be moved now is tried again at the next poll.
 func (p *picker) adoptOrphans(ctx context.Context) error {
-	if p.inPlace || p.left == nil && !p.exclusive {
+	alone := p.isOnlyConsumer()
+	if p.inPlace || p.left == nil && !alone {
 		return nil
 	}
 	nodes, err := p.system.List(ctx, workFolder)
@@ -19,7 +20,7 @@ func (p *picker) adoptOrphans(ctx context.Context) error {
 	for _, node := range nodes {
 		removed := p.left != nil && p.left(node.Name)
 		other := node.Name != p.node && node.Folder && !node.Link
-		if !other || !removed && !p.exclusive {
+		if !other || !removed && !alone {
 			continue
 		}
 		folder, _, err := p.claimsFolder(ctx, node.Name)
@@ -35,6 +36,15 @@ func (p *picker) adoptOrphans(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// isOnlyConsumer reports whether no other node can be processing a file. A node of the previous release
+// polls without the lease that the default of file.oldest_first requires.
+func (p *picker) isOnlyConsumer() bool {
+	if p.spec.Nodes == "all" && p.upgrading != nil && p.upgrading() {
+		return false
+	}
+	return p.exclusive
 }
 
 func (p *picker) adopt(ctx context.Context, folder string) error {

@@ -30,12 +30,13 @@ type picker struct {
 	inPlace    bool
 	exclusive  bool
 	left       func(node string) bool
+	upgrading  func() bool
 	reuploads  reuploads
 	nextSweep  time.Time // of unused journals; only Next uses it
 }
 
 func newPicker(ctx context.Context, base *poller, node string, channel connector.Subscription) (connector.Source, error) {
-	p := &picker{poller: base, node: node, work: path.Join(workFolder, node, channel.Name), exclusive: channel.Exclusive, left: channel.Left}
+	p := &picker{poller: base, node: node, work: path.Join(workFolder, node, channel.Name), exclusive: channel.Exclusive, left: channel.Left, upgrading: channel.Upgrading}
 	if _, p.inPlace = p.system.(ObjectStore); p.inPlace {
 		p.work = "."
 		if err := p.Probe(ctx); err != nil {
@@ -82,6 +83,7 @@ func (p *picker) look(ctx context.Context) error {
 		return err
 	}
 	files, markers := p.wanted(listing)
+	p.order(left)
 	for _, f := range left {
 		if !held[f.Name] {
 			p.queue = append(p.queue, candidate{f, true, markers.of(p.pathOf(f.Name))})

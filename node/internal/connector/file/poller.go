@@ -53,8 +53,9 @@ func Tracked(channel *odb.ChannelSpec) bool {
 }
 
 // SingleConsumer reports whether only one node at a time may poll a folder that all nodes share.
+// Files that run concurrently have no order for a single consumer to preserve.
 func SingleConsumer(channel *odb.ChannelSpec) bool {
-	return Tracked(channel) || channel.File.OldestFirst
+	return Tracked(channel) || channel.File.OldestFirst && channel.MaxInFlight <= 1
 }
 
 // poller finds the files of a channel that are complete. It is the common part of [picker] and
@@ -140,9 +141,7 @@ func (p *poller) poll(ctx context.Context, look func(context.Context) error, tak
 // enqueue queues the files that have not changed for file.settle, and schedules the next poll.
 func (p *poller) enqueue(files []Info, markers markers) {
 	now, wait, seen := time.Now(), p.spec.File.Every.Std(), make(map[string]sighting, len(files))
-	if p.spec.File.OldestFirst {
-		slices.SortFunc(files, byModified)
-	}
+	p.order(files)
 	for _, f := range files {
 		s, known := p.settled[f.Name]
 		if !known || !same(s.Info, f) {
@@ -157,6 +156,13 @@ func (p *poller) enqueue(files []Info, markers markers) {
 	}
 	p.settled, p.next = seen, now.Add(wait)
 	p.forgetSkipped()
+}
+
+// order sorts files that are listed by name into the order of their delivery.
+func (p *poller) order(files []Info) {
+	if p.spec.File.OldestFirst {
+		slices.SortFunc(files, byModified)
+	}
 }
 
 // files lists the files of a folder by name. It omits links, whose target changes when they move.

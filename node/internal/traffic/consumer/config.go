@@ -105,6 +105,8 @@ type Config struct {
 	Members func() (names []string, ok bool)
 	// NodeRemoved reports whether a node was removed from the cluster. It can be nil.
 	NodeRemoved func(name string) bool
+	// Upgrading implements [connector.Subscription.Upgrading]. It can be nil.
+	Upgrading func() bool
 	// NodeUp reports whether another node is up; nil means that all are.
 	NodeUp func(name string) bool
 

@@ -12,7 +12,7 @@ import (
 func (cr *channelRunner) subscription(r role) connector.Subscription {
 	cfg := &cr.m.cfg
 	sub := connector.Subscription{Named: cr.channel, Exclusive: r.exclusive, Cursor: r.cursor, Left: cfg.NodeRemoved, Now: cfg.Now, Buffer: cr.buffer}
-	sub.Shared, sub.OnGap = cr.sharedCursor(), cr.reportGap
+	sub.Shared, sub.OnGap, sub.Upgrading = cr.sharedCursor(), cr.reportGap, cfg.Upgrading
 	if cfg.SpecBeforeUpgrade != nil {
 		sub.BeforeUpgrade = func(ctx context.Context) (json.RawMessage, error) {
 			return cfg.SpecBeforeUpgrade(ctx, cr.channel.Definition)

@@ -9,7 +9,9 @@ import (
 	"errors"
 	"io"
 	"maps"
+	"os"
 	"path"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -61,6 +63,9 @@ func (s *site) channelOn(node, settings string, subscription connector.Subscript
 
 func (s *site) receive(node, settings string, subscription connector.Subscription) (connector.Source, error) {
 	s.t.Helper()
+	if !strings.Contains(settings, "oldest_first") { // whether two uploads have the same time is luck
+		settings += `,"oldest_first":false`
+	}
 	decoded, err := odb.Decode("channel", []byte(`{"transport":"file","connection":"c","service":"s","file":{"settle":"0s","every":"10ms"`+settings+`}}`))
 	s.check(err)
 	subscription.Named = odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{Name: "orders"}, S: decoded.(*odb.ChannelSpec)}
@@ -290,6 +295,24 @@ func testKeep(t *testing.T, s *site) {
 	}
 }
 
+func testOldestFirst(t *testing.T, s *site) {
+	const older, newer = "stock-31.01.csv", "stock-01.02.csv"
+	s.put(older, "x")
+	if s.root != "" { // an FTP listing can have only minutes
+		yesterday := time.Now().Add(-24 * time.Hour)
+		s.check(os.Chtimes(filepath.Join(s.root, s.folder, older), yesterday, yesterday))
+	}
+	testkit.Eventually(t, "the files have different times", func() bool {
+		s.put(newer, "x")
+		files, err := s.system.List(t.Context(), ".")
+		s.check(err)
+		return !files[0].Modified.Equal(files[1].Modified)
+	})
+	c := s.channel(`,"oldest_first":true`, connector.Subscription{})
+	c.settle(c.next(older), connector.Done)
+	c.settle(c.next(newer), connector.Done)
+}
+
 func testOrphans(t *testing.T, s *site) {
 	if s.root == "" {
 		t.Skip("S3 has no claims")
@@ -304,7 +327,11 @@ func testOrphans(t *testing.T, s *site) {
 	}
 	c.settle(d, connector.Done)
 	s.wantFiles("work/down/orders/1", "work/removed/other/3")
-	c = s.channel(`,"after":"delete"`, connector.Subscription{Exclusive: true})
+	upgrading := true // the other node may be processing its file without the lease
+	c = s.channel(`,"after":"delete"`, connector.Subscription{Exclusive: true, Upgrading: func() bool { return upgrading }})
+	s.put("4", "x")
+	c.settle(c.next("4"), connector.Done)
+	upgrading = false
 	c.settle(c.next("1"), connector.Done)
 	s.wantFiles("work/removed/other/3")
 }

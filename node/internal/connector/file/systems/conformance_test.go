@@ -24,16 +24,15 @@ func TestConformance(t *testing.T) {
 				testkit.Needs(t, testkit.Chaos)
 			}
 			s, after := start(t), "delete"
-			d := sourcetest.Driver{Full: testkit.In(testkit.Chaos), Bulk: 60, Keeper: true, Server: s.control, Order: sourcetest.FIFO}
+			d := sourcetest.Driver{Full: testkit.In(testkit.Chaos), Bulk: 60, Keeper: true, Server: s.control, Order: sourcetest.FIFO, Single: true}
 			if kind == "folder" {
 				d.Settings, after = map[string]string{"file_roots": s.root}, "keep"
 			}
 			if kind == "smb" || kind == "ftps" { // 10,000 files take four to eight minutes
 				d.FullBulk = 2500
 			}
-			d.Single = kind == "folder" || kind == "s3" || kind == "smb"
 			d.NothingToForget = "the files themselves are the backlog, and the list of processed ones is in the ODB"
-			d.ClaimsUntilRemoved = !d.Single
+			d.ClaimsUntilRemoved = kind == "sftp" || kind == "ftps" // every node polls them with max_in_flight above 1
 			d.NewQueue = func(t *testing.T, env sourcetest.Env) sourcetest.Queue { return s.queue(t, env, after) }
 			sourcetest.Run(t, d)
 		})

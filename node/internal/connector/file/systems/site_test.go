@@ -252,7 +252,7 @@ func TestSystems(t *testing.T) {
 		"operations": testOperations, "names": testNames, "links": testLinks, "large": testLarge, "listing": testListing,
 		"failedUpload": testFailedUpload, "outlive": testReaderOutlivesLink, "outage": testOutage, "slow": testSlowTransfer, "ping": testPing,
 		"channel": testChannel, "resend": testResend, "journal": testJournal, "marker": testMarker, "keep": testKeep,
-		"orphans": testOrphans, "inPlace": testInPlace, "oldMarker": testOldMarker,
+		"oldestFirst": testOldestFirst, "orphans": testOrphans, "inPlace": testInPlace, "oldMarker": testOldMarker,
 		"direct": testDirectUpload, "temporaryName": testTemporaryName, "deleteInPlace": testDeleteInPlace, "proxy": testProxy,
 		"slowUpload": testSlowUpload, "subfolders": testSubfolders, "keepSubfolders": testKeepSubfolders, "markersInSubfolders": testMarkersInSubfolders,
 	}
