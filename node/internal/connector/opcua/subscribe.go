@@ -75,8 +75,13 @@ type variable struct {
 	clockOffset time.Duration // of its last change; 0 if that is plausible
 }
 
+// attach starts as interrupted, because q has an open gap if the channel had an earlier subscription.
+func (s *subscriber) attach(q *readings.Queue) {
+	s.queue, s.heard, s.interrupted = q, s.now(), true
+}
+
 func (s *subscriber) run(ctx context.Context, q *readings.Queue) {
-	s.queue, s.heard = q, s.now()
+	s.attach(q)
 	retry := backoff.Policy{First: time.Second, Max: 10 * time.Second}
 	for wait := retry.First; ; wait = retry.Next(wait) {
 		started := time.Now()

@@ -18,21 +18,30 @@ import (
 // publisher is a subscription to two variables, with a clock that starts at the Unix epoch.
 type publisher struct {
 	*subscriber
-	t      *testing.T
-	store  *readings.Store
-	second int64
-	number uint32
+	t       *testing.T
+	store   *readings.Store
+	channel odb.Named[*odb.ChannelSpec]
+	second  int64
+	number  uint32
 }
 
 func newPublisher(t *testing.T) *publisher {
-	p, log := &publisher{t: t}, slog.New(slog.DiscardHandler)
-	now := func() time.Time { return time.Unix(p.second, 0) }
-	p.store = readings.NewStore("", now, log)
-	channel := odb.Named[*odb.ChannelSpec]{S: &odb.ChannelSpec{MaxBody: 1 << 20}}
-	q := readings.Start(t.Context(), connector.Subscription{Named: channel, Buffer: p.store.Buffer(channel)}, log, func(ctx context.Context, _ *readings.Queue) { <-ctx.Done() })
-	t.Cleanup(func() { q.Close() })
-	p.subscriber = &subscriber{queue: q, now: now, heard: now(), period: keepAlive, variables: []variable{{name: "a"}, {name: "b"}}}
+	p := &publisher{t: t}
+	p.store = readings.NewStore("", p.now, slog.New(slog.DiscardHandler))
+	p.channel.S = &odb.ChannelSpec{MaxBody: 1 << 20, Settings: &channelSettings{Every: odb.Duration(time.Second)}}
+	p.start()
 	return p
+}
+
+func (p *publisher) now() time.Time { return time.Unix(p.second, 0) }
+
+// start starts the channel with a new subscriber.
+func (p *publisher) start() {
+	channel := connector.Subscription{Named: p.channel, Buffer: p.store.Buffer(p.channel)}
+	q := readings.Start(p.t.Context(), channel, slog.New(slog.DiscardHandler), func(ctx context.Context, _ *readings.Queue) { <-ctx.Done() })
+	p.t.Cleanup(func() { q.Close() })
+	p.subscriber, p.number = &subscriber{now: p.now, period: keepAlive, variables: []variable{{name: "a"}, {name: "b"}}}, 0
+	p.attach(q)
 }
 
 // respond runs a publish request, whose response is sent after a second and arrives at the given one.
@@ -108,6 +117,28 @@ func TestUnchangedValueFollowsItsBadReading(t *testing.T) {
 		if d, _ := p.queue.Next(t.Context()); json.Unmarshal(d.Body, &got) != nil || !got.Received.Equal(want) {
 			t.Errorf("got %s, want it received at %v", d.Body, want)
 		}
+	}
+}
+
+func TestEveryResubscriptionIsAGap(t *testing.T) {
+	t.Parallel()
+	for name, before := range map[string]func(*publisher){
+		"restart":            func(*publisher) {},
+		"takeover":           func(p *publisher) { p.store.Buffer(p.channel).Standby(p.now()) },
+		"another named node": func(p *publisher) { p.store.Buffer(p.channel).FollowNamedNode(true) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPublisher(t)
+			p.respond(10, ua.StatusOK)
+			p.queue.Close()
+			before(p)
+			p.second++
+			p.start()
+			p.respond(13, ua.StatusOK)
+			p.respond(20, ua.StatusOK)
+			p.queue.Close()
+			p.wantGap(9, 13) // from one interval before the end, until the values resume
+		})
 	}
 }
 

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/odb"
 )
 
 const (
 	// ReportGaps is how long a gap is reported, and how long the buffer of a deleted channel remains.
 	ReportGaps = 24 * time.Hour
 	maxGaps    = 20
-	// minInterruption is the longest orderly restart or handover that is not a gap.
+	// minInterruption is the longest orderly restart or handover of a polling channel that is not a gap.
 	minInterruption = 5 * time.Second
 )
 
@@ -82,6 +83,21 @@ type history struct {
 type Periodic interface {
 	// PollInterval returns the interval. A shorter interruption is not a gap.
 	PollInterval() time.Duration
+}
+
+// Subscriber is implemented by a channel's protocol settings if its device reports changes. The device
+// forgets them with the subscription, so every interruption is a gap. The producer must call
+// [Queue.EndGap] when its subscription has delivered the current values.
+type Subscriber interface {
+	Periodic
+	// Subscribes only marks the type.
+	Subscribes()
+}
+
+// HasSubscription reports whether a channel receives from a broker or subscribes to a device.
+func HasSubscription(spec *odb.ChannelSpec) bool {
+	_, subscribes := spec.Settings.(Subscriber)
+	return subscribes || FromBroker(spec.Transport)
 }
 
 // addGap records a gap. It extends the last one with the same cause if they overlap or continues is set.
@@ -181,11 +197,23 @@ func (b *Buffer) restore(h history) {
 func (b *Buffer) startPolling() {
 	defer b.lock()()
 	if b.producers++; b.producers == 1 {
-		b.endInterruption(b.store.now())
+		b.resume()
 		b.awake = time.Now()
 		b.markPolled(causeCrash) // unless stopPolling replaces it
 		signal(b.store.changed)
 	}
+}
+
+// resume ends the interruption before a new producer, or lets it last until that has subscribed.
+func (b *Buffer) resume() {
+	s, subscribes := b.spec.Settings.(Subscriber)
+	if h := b.history; subscribes && !h.Polled.IsZero() {
+		// The changes of the last interval may not have been sent.
+		b.ongoing = &Gap{From: h.Polled.Add(-s.PollInterval()), Cause: h.Cause, Open: true}
+		b.extendOngoing()
+		return
+	}
+	b.endInterruption(b.store.now())
 }
 
 func (b *Buffer) stopPolling() {

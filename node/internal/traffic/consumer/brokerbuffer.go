@@ -28,11 +28,11 @@ func (cr *channelRunner) prepareUnbuffered(ctx, callCtx context.Context) {
 	}
 }
 
-// followNamedNode watches the other node that a broker's channel names until stop is called, so that
-// this node can report the gap if it replaces a failed one.
+// followNamedNode watches the other node that a channel with a subscription names until stop is called,
+// so that this node can report the gap if it replaces that one.
 func (cr *channelRunner) followNamedNode(ctx context.Context) (stop func()) {
 	node := cr.pinnedNode()
-	if node == "" || node == cr.m.cfg.Node || !readings.FromBroker(cr.channel.S.Transport) {
+	if node == "" || node == cr.m.cfg.Node || !readings.HasSubscription(cr.channel.S) {
 		return func() {}
 	}
 	buffer := cr.m.buffers.Buffer(cr.channel)

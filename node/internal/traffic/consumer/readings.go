@@ -37,7 +37,7 @@ func (cr *channelRunner) pollAndDeliver(ctx, callCtx context.Context, predecesso
 	var polling sync.WaitGroup
 	defer polling.Wait()
 	if cr.poller.standByIfPinnedElsewhere() {
-		if !readings.FromBroker(cr.channel.S.Transport) { // see followNamedNode
+		if !readings.HasSubscription(cr.channel.S) { // see followNamedNode
 			buffer.Standby(time.Time{})
 		}
 	} else {
