@@ -118,7 +118,6 @@ const (
 	CauseConnectionRefused   = "connection_refused"
 	CauseConnectionLost      = "connection_lost"
 	CauseNoResponse          = "no_response"
-	CauseSlowTransfer        = "slow_transfer" // the timeout ended a transfer that was progressing
 	CauseTLSNotOffered       = "tls_not_offered"
 	CauseTLSUntrusted        = "tls_untrusted"
 	CauseTLSWrongHost        = "tls_wrong_host"

@@ -39,7 +39,7 @@ func (l *link) publish(ctx context.Context, e *envelope) error {
 
 // withPublisher runs send within the connection's timeout, and converts its error for services.
 func (l *link) withPublisher(ctx context.Context, e *envelope, send func(context.Context, *publisher) error) error {
-	bounded, timeout := progress.LimitOf(l.spec).Start(ctx, errTimeout)
+	bounded, timeout := progress.Start(ctx, l.spec.Timeout.Std(), errTimeout)
 	defer timeout.Stop()
 	ps, err := l.publishers(bounded)
 	if err == nil {
@@ -54,7 +54,6 @@ func (l *link) withPublisher(ctx context.Context, e *envelope, send func(context
 	case refused(err), errors.Is(err, errUnroutable), errors.Is(err, errNack):
 		return connector.Rejected(l.host.Name(), err)
 	case ps != nil && errors.Is(err, errTimeout):
-		err = timeout.Explain(err)
 		if b := ps.blocked.Load(); b != nil {
 			err = b
 		}
@@ -99,7 +98,7 @@ func call(ctx context.Context, l *link, c *service.Call, a *callArgs) (reply, er
 	if a.ExpiresMS == nil { // a request that no caller waits for must not be processed
 		e.Expiration = strconv.FormatInt(limit.Milliseconds(), 10)
 	}
-	waiting, cancel := context.WithTimeout(ctx, limit)
+	waiting, cancel := progress.Within(ctx, time.Duration(a.TimeoutMS)*time.Millisecond)
 	defer cancel()
 	var d amqp091.Delivery
 	err = l.withPublisher(waiting, e, func(bounded context.Context, p *publisher) error {
@@ -108,6 +107,7 @@ func call(ctx context.Context, l *link, c *service.Call, a *callArgs) (reply, er
 		if err := p.send(bounded, e); err != nil {
 			return err
 		}
+		defer time.AfterFunc(limit, cancel).Stop() // the socket cannot show this reply's progress, because calls share it
 		select {
 		case d = <-replies:
 			return nil

@@ -15,7 +15,7 @@ func TestSlowLinks(t *testing.T) {
 		t.Helper()
 		p := newPeer(t).declare(nil)
 		b := open(t, spec{
-			"port": link.Port(t, rabbit(t).Address()), "timeout": connectortest.SlowTimeout, "extend_timeout": link.Extend,
+			"port": link.Port(t, rabbit(t).Address()), "timeout": connectortest.SlowTimeout,
 			"ping_every": "1s", "amqp": spec{"max_message": "8MiB"},
 		})
 		_, err := b.Do(ctx, "amqp.publish", to(p.queue, `,"text":"`+strings.Repeat("x", connectortest.SlowPayload)+`"`))

@@ -4,13 +4,10 @@ import (
 	"context"
 	"net"
 	"net/netip"
-	"strings"
 	"testing"
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 )
 
@@ -21,9 +18,8 @@ const (
 	slowRate    = 1 << 20 // bytes per second, for each connection and direction
 )
 
-// SlowLink is a kind of link and of connection to test it with.
+// SlowLink is a kind of link.
 type SlowLink struct {
-	Extend bool // the value of extend_timeout
 	Stalls bool // a connection stops in the middle of a payload
 }
 
@@ -67,26 +63,30 @@ func (l SlowLink) forward(ctx context.Context, to, from net.Conn) {
 }
 
 // CheckSlowLinks runs a call that transfers [SlowPayload] bytes with the timeout [SlowTimeout]. It must finish
-// with extend_timeout, name that setting without it, and fail on a link that stalls.
+// unless the link stalls or the caller's deadline passes.
 func CheckSlowLinks(t *testing.T, call func(ctx context.Context, t *testing.T, link SlowLink) *service.Error) {
 	t.Helper()
 	testkit.Needs(t, testkit.Integration)
-	for name, link := range map[string]SlowLink{"extended": {Extend: true}, "fixed": {}, "stalled": {Extend: true, Stalls: true}} {
+	const transferTime = SlowPayload / slowRate * time.Second // at least
+	for name, c := range map[string]struct {
+		link     SlowLink
+		deadline time.Duration
+		finishes bool
+	}{
+		"slow":     {deadline: time.Minute, finishes: true},
+		"stalled":  {deadline: time.Minute, link: SlowLink{Stalls: true}},
+		"deadline": {deadline: transferTime * 3 / 4},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			ctx, cancel := context.WithTimeout(t.Context(), c.deadline)
 			defer cancel()
-			err := call(ctx, t, link)
-			advised := err != nil && strings.Contains(err.Message, "extend_timeout") && connector.Classify(err).Is(base.CauseSlowTransfer)
-			switch {
-			case ctx.Err() != nil:
-				t.Errorf("only the caller's deadline ended the call: %v", err)
-			case link.Stalls && (err == nil || advised):
-				t.Errorf("got %v, want the timeout of a stalled transfer", err)
-			case !link.Stalls && link.Extend && err != nil:
-				t.Errorf("the transfer did not finish: %v", err)
-			case !link.Extend && !advised:
-				t.Errorf("got %v, want the advice to set extend_timeout", err)
+			err := call(ctx, t, c.link)
+			if (err == nil) != c.finishes {
+				t.Errorf("got the error %v, want the call to finish: %t", err, c.finishes)
+			}
+			if got, want := ctx.Err() != nil, c.deadline < transferTime; got != want {
+				t.Errorf("the caller's deadline has ended the call: got %t, want %t; the error is %v", got, want, err)
 			}
 		})
 	}

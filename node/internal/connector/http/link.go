@@ -125,13 +125,13 @@ func (h *link) try(ctx context.Context, p plan) attempt {
 
 // send makes one attempt and reads the answer whole.
 func (h *link) send(ctx context.Context, p plan) (a attempt) {
-	limited, timeout := progress.LimitOf(h.spec).Start(ctx, errTooSlow)
+	limited, timeout := progress.Start(ctx, h.spec.Timeout.Std(), errTooSlow)
 	defer timeout.Stop()
 	var trace attemptTrace
 	defer func() {
 		a.sent = trace.sent.Load() && !errors.Is(a.err, errUnread)
 		if a.err != nil && ctx.Err() == nil && limited.Err() != nil {
-			a.err, a.stale = timeout.Explain(errTooSlow), false
+			a.err, a.stale = errTooSlow, false
 			h.transport.CloseIdleConnections() // what silenced this one may have silenced them
 		}
 	}()
@@ -157,7 +157,7 @@ func (h *link) send(ctx context.Context, p plan) (a attempt) {
 	return a
 }
 
-// errTooSlow is the error of an attempt that took longer than the definition allows.
+// errTooSlow is the error of an attempt that made no progress for the definition's timeout.
 var errTooSlow = errors.New("the request timed out")
 
 // verdict is what the breaker learns from an attempt.
@@ -210,8 +210,6 @@ func (h *link) failure(ctx context.Context, a attempt, sent, nameStep bool) erro
 			details["response_status"] = a.answer.Status
 		}
 		return &connector.Seen{Err: h.fail(http.StatusBadGateway, service.CodeTooLarge, a.err.Error(), details)}
-	case errors.Is(a.err, progress.ErrTooSlow):
-		return down(http.StatusGatewayTimeout, service.CodeTimeout, fmt.Sprintf("%sno complete response within %s: %v", at, h.spec.Timeout, a.err))
 	case errors.Is(a.err, errTooSlow):
 		return &connector.Seen{Down: true, Err: h.fail(http.StatusGatewayTimeout, service.CodeTimeout, fmt.Sprintf("%sno response within %s", at, h.spec.Timeout), details)}
 	}

@@ -31,7 +31,7 @@ func TestSlowLinks(t *testing.T) {
 				})
 				url := fmt.Sprintf("http://127.0.0.1:%d", link.Port(t, peer.Listener.Addr().String()))
 				b := connectortest.New(t, httpconnector.Connector{})
-				b.Put(connectortest.Specs{"c": connectortest.HTTPSpec(url, fmt.Sprintf(`,"retries":0,"timeout":%q,"extend_timeout":%t`, connectortest.SlowTimeout, link.Extend))})
+				b.Put(connectortest.Specs{"c": connectortest.HTTPSpec(url, fmt.Sprintf(`,"retries":0,"timeout":%q`, connectortest.SlowTimeout))})
 				result, err := b.Do(ctx, "http.request", `{"connection":"c",`+args+`}`)
 				if err == nil && (!strings.HasPrefix(result, `{"status":200`) || name == "download" && !strings.Contains(result, payload)) {
 					t.Errorf("the transfer is incomplete: %.100s", result)

@@ -122,7 +122,7 @@ func publish(ctx context.Context, l *link, call *service.Call, a *publishArgs) (
 	if err != nil {
 		return published{}, broker.Unavailable(a.Connection, false, err)
 	}
-	bounded, timeout := progress.LimitOf(l.spec).Start(ctx, errTimeout)
+	bounded, timeout := progress.Start(ctx, l.spec.Timeout.Std(), errTimeout)
 	defer timeout.Stop()
 	timeout.Observe(c.sockets.Probe())
 	if !l.reachable.Load() { // fail quickly and unambiguously while the cluster is down
@@ -146,8 +146,6 @@ func publish(ctx context.Context, l *link, call *service.Call, a *publishArgs) (
 		return published{record.Topic, record.Partition, record.Offset}, nil
 	case ctx.Err() != nil:
 		return published{}, connector.Stopped(ctx, a.Connection)
-	case bounded.Err() != nil && errors.Is(timeout.Explain(err), progress.ErrTooSlow):
-		return published{}, broker.Unavailable(a.Connection, sent, progress.ErrTooSlow)
 	}
 	return published{}, l.publishError(c, cmp.Or(a.Topic, l.spec.Kafka.Topic), sent, err)
 }
@@ -169,7 +167,7 @@ func (l *link) produceAlone(ctx context.Context, c *client, record *kgo.Record) 
 // connection's timeout: canceling it earlier would fail the other records of its partition.
 // released is called when the library no longer has the record.
 func (c *client) produce(ctx context.Context, record *kgo.Record, released func()) error {
-	life, expiry := progress.LimitOf(c.link.spec).Start(context.WithoutCancel(ctx), errTimeout)
+	life, expiry := progress.Start(context.WithoutCancel(ctx), c.link.spec.Timeout.Std(), errTimeout)
 	expiry.Observe(c.sockets.Probe())
 	done := make(chan error, 1)
 	c.TryProduce(life, record, func(_ *kgo.Record, err error) {

@@ -17,7 +17,7 @@ func TestSlowLinks(t *testing.T) {
 		t.Helper()
 		proxy := func(target string) int { return link.Port(t, target) }
 		c := newProxiedCluster(t, 1, proxy, kfake.BrokerConfigs(map[string]string{"message.max.bytes": "8388608"}))
-		b := c.open(spec{"timeout": connectortest.SlowTimeout, "extend_timeout": link.Extend}, spec{"max_message": "8MiB", "compression": "none"})
+		b := c.open(spec{"timeout": connectortest.SlowTimeout}, spec{"max_message": "8MiB", "compression": "none"})
 		result, err := b.Do(ctx, "kafka.publish", `{"connection":"broker","topic":"orders","text":"`+strings.Repeat("x", connectortest.SlowPayload)+`"}`)
 		if err == nil && !strings.Contains(result, `"offset":0`) {
 			t.Errorf("got %s, want the first offset", result)

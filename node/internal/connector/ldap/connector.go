@@ -16,6 +16,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/pool"
+	"signalbox.internal/node/internal/connector/progress"
 	"signalbox.internal/odb"
 )
 
@@ -104,7 +105,7 @@ func (l *link) connectTo(ctx context.Context, host, password string) (c *conn, e
 	spec := *l.spec
 	spec.Host = host
 	address := connector.Address(&spec, 389, 636)
-	socket, err := connector.Dial(ctx, l.host, &spec, address)
+	socket, err := connector.Dial(ctx, progress.Host(l.host), &spec, address)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/progress"
 	"signalbox.internal/node/service"
 )
 
@@ -56,7 +57,8 @@ func (c *conn) describe(err error) string {
 
 // do runs a request on a pooled connection and converts its error. what names the request.
 func (l *link) do(ctx context.Context, what string, request func(c *conn) error) error {
-	return l.pool.Do(ctx, func(c *conn) (bool, error) {
+	return l.pool.Transfer(ctx, func(c *conn, timeout *progress.Timeout) (bool, error) {
+		timeout.Observe(progress.NewProbe(c.socket, progress.Unlimited))
 		c.limit.left.Store(int64(l.spec.LDAP.MaxResult))
 		err := request(c)
 		if _, ready := errors.AsType[*service.Error](err); ready || err == nil {

@@ -27,7 +27,6 @@ type options struct {
 	clientID, username, password string
 
 	keepAlive, timeout time.Duration
-	extend             bool           // transfers can outlast both, and [wire.keepAlive] checks the connection
 	expiry             time.Duration  // of a persistent session; 0 starts a clean one
 	window             uint16         // unacknowledged messages that the broker may send, in MQTT 5
 	receive            func(*message) // called in the order of arrival; must not block

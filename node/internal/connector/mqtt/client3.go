@@ -36,7 +36,7 @@ func connect3(ctx context.Context, w *wire, o options) (client, bool, error) {
 		SetCustomOpenConnectionFn(func(*url.URL, paho.ClientOptions) (net.Conn, error) { return w, nil }).
 		SetProtocolVersion(version311).SetClientID(o.clientID).SetUsername(o.username).SetPassword(o.password).
 		SetCleanSession(o.expiry == 0).SetAutoReconnect(false).SetAutoAckDisabled(true).SetStore(noStore{}).
-		SetKeepAlive(o.keepAlive).SetPingTimeout(o.keepAlive).SetConnectTimeout(o.timeout).SetWriteTimeout(o.timeout).
+		SetKeepAlive(o.keepAlive).SetPingTimeout(noLimit).SetConnectTimeout(o.timeout).SetWriteTimeout(o.timeout).
 		SetConnectionLostHandler(func(paho.Client, error) {}).
 		SetDefaultPublishHandler(func(_ paho.Client, m paho.Message) {
 			o.receive(&message{
@@ -44,9 +44,6 @@ func connect3(ctx context.Context, w *wire, o options) (client, bool, error) {
 				ack: func() error { m.Ack(); return nil },
 			})
 		})
-	if o.extend {
-		settings.SetPingTimeout(noLimit)
-	}
 	settings.Logger = slog.New(slog.DiscardHandler)
 	c := &client3{paho: paho.NewClient(settings), wire: w}
 	token := c.paho.Connect()

@@ -37,14 +37,11 @@ func (noAuth) Authenticated()                     {}
 func connect5(ctx context.Context, w *wire, o options) (client, bool, error) {
 	c := &client5{state: state.NewInMemory()}
 	config := paho.ClientConfig{
-		Conn: w, Session: lateAcks{c.state}, AuthHandler: noAuth{}, PacketTimeout: o.timeout,
+		Conn: w, Session: lateAcks{c.state}, AuthHandler: noAuth{}, PacketTimeout: noLimit, PingHandler: noPinger{},
 		OnPublishReceived: []func(paho.PublishReceived) (bool, error){func(r paho.PublishReceived) (bool, error) {
 			o.receive(c.received(r.Packet))
 			return true, nil
 		}},
-	}
-	if o.extend {
-		config.PacketTimeout, config.PingHandler = noLimit, noPinger{}
 	}
 	c.paho = paho.NewClient(config)
 	ack, err := c.paho.Connect(ctx, &paho.Connect{

@@ -24,8 +24,10 @@ func TestConformance(t *testing.T) {
 					Connection: connection(env.Proxy(broker.Address()), version, spec{
 						"timeout": env.Timeout("3s"), "mqtt": spec{"version": version, "keep_alive": env.Timeout("2s")},
 					}),
-					Channel: spec{"transport": "mqtt", "mqtt": spec{"topics": env.Name + "/#", "client_id": env.Name}},
-					Forget:  func(context.Context) error { return discardSession(broker, env.Name) },
+					Channel: spec{ // the suite expects another node to get what a killed one has not processed
+						"transport": "mqtt", "mqtt": spec{"topics": env.Name + "/#", "client_id": env.Name}, "readings": spec{"buffer": "memory"},
+					},
+					Forget: func(context.Context) error { return discardSession(broker, env.Name) },
 					Publish: func(ctx context.Context, messages []sourcetest.Message) error {
 						return publishAll(ctx, broker, env.Name+"/", messages)
 					},

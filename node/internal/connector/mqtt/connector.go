@@ -160,16 +160,13 @@ func (l *link) authenticate(ctx context.Context, w *wire, o options) (*session, 
 		}
 	}
 	o.username, o.keepAlive, o.timeout = l.spec.Username, l.spec.MQTT.KeepAlive.Std(), l.spec.Timeout.Std()
-	o.extend = true
 	connect := connect3
 	if w.v5 {
 		connect = connect5
 	}
 	s := &session{wire: w}
 	if s.client, s.resumed, err = connect(ctx, w, o); err == nil {
-		if o.extend {
-			go w.keepAlive(o.keepAlive)
-		}
+		go w.keepAlive(o.keepAlive)
 		return s, nil
 	}
 	w.fail(err)

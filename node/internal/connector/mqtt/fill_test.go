@@ -16,9 +16,9 @@ import (
 	"signalbox.internal/node/internal/connector/sourcetest"
 )
 
-// useBuffer gives the fixture's channel a disk buffer.
+// useBuffer gives the fixture's channel the default buffer.
 func (f *fixture) useBuffer(maxSize string) {
-	f.settings = spec{"readings": spec{"buffer": "disk", "max_size": maxSize}}
+	f.settings = spec{"readings": spec{"max_size": maxSize}}
 	buffers := readings.NewStore(testkit.DataDir(f.t), time.Now, slog.New(slog.DiscardHandler))
 	f.buffers = buffers
 	f.t.Cleanup(func() {
@@ -31,7 +31,13 @@ func (f *fixture) useBuffer(maxSize string) {
 // fill opens the channel and fills its buffer until the result is closed. The result reads that buffer.
 func (f *fixture) fill() *source {
 	f.t.Helper()
-	s := f.open(plant)
+	return f.fillFrom(plant)
+}
+
+// fillFrom is fill with other mqtt settings.
+func (f *fixture) fillFrom(settings spec) *source {
+	f.t.Helper()
+	s := f.open(settings)
 	ctx, cancel := context.WithCancel(f.t.Context())
 	filled := make(chan struct{})
 	go func() {
@@ -98,6 +104,25 @@ func TestBufferAcceptsABurst(t *testing.T) {
 	f.useBuffer("1MiB")
 	s := f.fill()
 	s.consume(publishNumbers(t, broker, 1500)...)
+}
+
+func TestBufferServesEveryKindOfSubscription(t *testing.T) {
+	t.Parallel()
+	for name, settings := range map[string]spec{
+		"QoS 0":  {"topics": "plant/#", "qos": 0},
+		"shared": {"topics": "plant/#", "shared_group": "site"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			broker := testservers.Mosquitto(t, nil)
+			f := newFixture(t, broker.Port, 5, nil)
+			f.useBuffer("1MiB")
+			s := f.fillFrom(settings)
+			bodies := publishNumbers(t, broker, 50)
+			f.awaitBuffered(50)
+			s.consume(bodies...)
+		})
+	}
 }
 
 // The connection breaks before the sync, so the broker repeats both equal messages.

@@ -128,7 +128,7 @@ func (f *fixture) tryOpen(settings spec) (*source, error) {
 
 func (f *fixture) tryOpenWith(c connector.Cursor, settings spec) (*source, error) {
 	f.t.Helper()
-	all := spec{"transport": "mqtt", "connection": "broker", "service": "s", "max_body": "1KiB", "mqtt": settings}
+	all := spec{"transport": "mqtt", "connection": "broker", "service": "s", "max_body": "1KiB", "mqtt": settings, "readings": spec{"buffer": "memory"}}
 	maps.Copy(all, f.settings)
 	decoded, err := odb.Decode("channel", []byte(encode(f.t, all)))
 	if err != nil {

@@ -124,9 +124,8 @@ func publish(caller context.Context, l *link, c *service.Call, a *publishArgs) (
 		return published{}, connector.WrongArgs(publishOp, name,
 			errors.New("headers, content_type, response_topic, correlation_data and expires_ms require MQTT 5, but the connection uses 3.1.1"))
 	}
-	limit := progress.LimitOf(l.spec)
-	deadline := time.Now().Add(limit.Duration)
-	ctx, cancel := context.WithDeadline(caller, deadline)
+	limit := l.spec.Timeout.Std()
+	ctx, cancel := context.WithTimeout(caller, limit)
 	defer cancel()
 	s, err := l.publishing(ctx)
 	switch {
@@ -136,9 +135,6 @@ func publish(caller context.Context, l *link, c *service.Call, a *publishArgs) (
 		return published{}, connector.Unavailable(name, false, err)
 	}
 	c.NoteEffect()
-	if !limit.Extend {
-		limit.Duration = time.Until(deadline)
-	}
 	// A caller that leaves must not close the connection that others share.
 	result := make(chan error, 1)
 	l.calls.Go(func() { result <- s.confirmed(context.WithoutCancel(caller), limit, &a.message) })
@@ -159,20 +155,18 @@ func publish(caller context.Context, l *link, c *service.Call, a *publishArgs) (
 }
 
 // confirmed publishes a message, and fails the connection unless the broker responds in time.
-func (s *session) confirmed(ctx context.Context, limit progress.Limit, m *message) error {
-	ctx, timeout := limit.Start(ctx, context.DeadlineExceeded)
+func (s *session) confirmed(ctx context.Context, limit time.Duration, m *message) error {
+	ctx, timeout := progress.Start(ctx, limit, context.DeadlineExceeded)
 	defer timeout.Stop()
 	timeout.Observe(progress.NewProbe(s.wire.Conn, 0))
-	defer context.AfterFunc(ctx, func() { s.wire.fail(timeout.Explain(errSilent)) })()
-	if limit.Extend {
-		defer s.awaitTurn(m)()
-	}
+	defer context.AfterFunc(ctx, func() { s.wire.fail(errSilent) })()
+	defer s.awaitTurn(m)()
 	err := s.publish(ctx, m)
 	if _, refused := errors.AsType[*rejection](err); refused || err == nil {
 		return err
 	}
 	if ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded) {
-		err = timeout.Explain(errSilent)
+		err = errSilent
 	}
 	s.wire.fail(err)
 	return s.wire.err()

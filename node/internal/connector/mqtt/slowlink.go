@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// noLimit replaces the libraries' own time limits under extend_timeout.
+	// noLimit replaces the libraries' own time limits, which a slow transfer would exceed.
 	noLimit = 24 * time.Hour
 	// largePayload is the size from which a message can delay others on a slow link.
 	largePayload = 64 << 10
@@ -59,7 +59,7 @@ func (s *session) awaitTurn(m *message) (release func()) {
 	return s.transfer.RUnlock
 }
 
-// transferring reports whether a large message is being published under extend_timeout.
+// transferring reports whether a large message is being published.
 func (s *session) transferring() bool {
 	if !s.transfer.TryRLock() {
 		return true

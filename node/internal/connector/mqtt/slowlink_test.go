@@ -16,10 +16,7 @@ func TestSlowLinks(t *testing.T) {
 		t.Helper()
 		connectortest.CheckSlowLinks(t, func(ctx context.Context, t *testing.T, link connectortest.SlowLink) *service.Error {
 			t.Helper()
-			settings := spec{"timeout": connectortest.SlowTimeout, "extend_timeout": link.Extend}
-			if link.Extend {
-				settings["ping_every"], settings["mqtt"] = "1s", spec{"version": version, "keep_alive": "2s"}
-			}
+			settings := spec{"timeout": connectortest.SlowTimeout, "ping_every": "1s", "mqtt": spec{"version": version, "keep_alive": "2s"}}
 			f := newFixture(t, link.Port(t, testservers.Mosquitto(t, nil).Address()), version, settings)
 			_, err := f.Do(ctx, "mqtt.publish", `{"connection":"broker","topic":"a","qos":1,"text":"`+strings.Repeat("x", connectortest.SlowPayload)+`"}`)
 			return err

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/pool"
+	"signalbox.internal/node/internal/connector/progress"
 	"signalbox.internal/odb"
 )
 
@@ -63,7 +64,8 @@ func (l *link) query(ctx context.Context, run func(*session) error) error {
 
 // once runs requests in a session. stale reports that a reused session has ended.
 func (l *link) once(ctx context.Context, run func(*session) error) (stale bool, err error) {
-	err = l.sessions.Do(ctx, func(s *session) (bool, error) {
+	err = l.sessions.Transfer(ctx, func(s *session, timeout *progress.Timeout) (bool, error) {
+		timeout.Observe(progress.NewProbe(s.channel.socket, progress.Unlimited))
 		reused := s.used
 		s.used = true
 		err := run(s)

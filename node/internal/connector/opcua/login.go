@@ -18,6 +18,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/pool"
+	"signalbox.internal/node/internal/connector/progress"
 )
 
 // The steps of a connection test between TCP and login.
@@ -79,7 +80,7 @@ func (l *link) clientSecurity() (s security, uri string, err error) {
 
 // dial opens a secure channel and passes it to use. It closes the channel if that fails or ctx ends first.
 func (l *link) dial(ctx context.Context, s security, use func(*channel) error) error {
-	socket, err := connector.DialTCP(ctx, l.host, l.address)
+	socket, err := connector.DialTCP(ctx, progress.Host(l.host), l.address)
 	if err != nil {
 		return err
 	}

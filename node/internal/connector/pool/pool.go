@@ -46,7 +46,8 @@ type idle[C Conn] struct {
 }
 
 // New returns a pool for the definition called name. connect returns a connection that is logged
-// in, or an error without credentials. timeout bounds each request, including connecting.
+// in, or an error without credentials. timeout bounds the time in which a request, including
+// connecting, makes no progress.
 func New[C Conn](name string, size int, timeout time.Duration, connect func(context.Context) (C, error)) *Pool[C] {
 	return &Pool[C]{name: name, timeout: timeout, connect: connect, slots: make(chan struct{}, size)}
 }
@@ -57,12 +58,14 @@ type Request[C Conn] func(conn C) (clean bool, err error)
 
 // Do runs a request on an idle connection or a new one. Its error is ready for the service.
 func (p *Pool[C]) Do(caller context.Context, request Request[C]) error {
-	return p.Transfer(caller, false, func(conn C, _ *progress.Timeout) (bool, error) { return request(conn) })
+	return p.Transfer(caller, func(conn C, _ *progress.Timeout) (bool, error) { return request(conn) })
 }
 
-// Transfer is [Pool.Do] for a request that reports its progress. With extend, that restarts the timeout.
-func (p *Pool[C]) Transfer(caller context.Context, extend bool, request func(C, *progress.Timeout) (clean bool, err error)) error {
-	ctx, timeout := progress.Limit{Duration: p.timeout, Extend: extend}.Start(caller, context.DeadlineExceeded)
+// Transfer is [Pool.Do] for a request that reports its progress, which restarts the timeout.
+func (p *Pool[C]) Transfer(caller context.Context, request func(C, *progress.Timeout) (clean bool, err error)) error {
+	connecting, cancel := context.WithTimeout(caller, p.timeout) // a dialer divides it among a host's addresses
+	defer cancel()
+	ctx, timeout := progress.Start(caller, p.timeout, context.DeadlineExceeded)
 	defer timeout.Stop()
 	select {
 	case p.slots <- struct{}{}:
@@ -73,7 +76,7 @@ func (p *Pool[C]) Transfer(caller context.Context, extend bool, request func(C, 
 		}
 		return connector.Unavailable(p.name, false, fmt.Errorf("all %d connections were busy for %s; raise max_open", cap(p.slots), p.timeout)).Err
 	}
-	conn, err := p.acquire(ctx)
+	conn, err := p.acquire(connecting)
 	sent := err == nil
 	if sent {
 		err = p.run(ctx, conn, func(conn C) (bool, error) { return request(conn, timeout) })
@@ -87,7 +90,7 @@ func (p *Pool[C]) Transfer(caller context.Context, extend bool, request func(C, 
 	p.Prune(0) // the others are probably broken too
 	switch {
 	case sent && ctx.Err() != nil:
-		err = timeout.Explain(fmt.Errorf("the server did not respond within %s", p.timeout))
+		err = fmt.Errorf("the server did not respond within %s", p.timeout)
 	case sent:
 		err = fmt.Errorf("the connection was lost: %w", err)
 	}

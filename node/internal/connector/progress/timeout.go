@@ -6,54 +6,33 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/api/failure"
-	"signalbox.internal/odb"
 )
 
 // checksPerLimit is how often a timeout looks for progress within its limit.
 const checksPerLimit = 8
 
-// ErrTooSlow is the error of a transfer that was progressing when a fixed timeout ended it.
-var ErrTooSlow = failure.New("the timeout expired while data was still being transferred; set extend_timeout=true, or raise timeout",
-	base.NewCause(base.CauseSlowTransfer))
-
-// Limit is a connection's timeout.
-type Limit struct {
-	Duration time.Duration
-	Extend   bool // it restarts at each progress
-}
-
-// Timeout ends the context of one call. It is safe for concurrent use.
+// Timeout ends the context of one call when nothing has been transferred for too long. It is safe for
+// concurrent use.
 type Timeout struct {
-	limit   Limit
-	touched atomic.Bool // since the last check
-	expire  func()
-	release context.CancelFunc
+	interval time.Duration // between checks
+	touched  atomic.Bool   // since the last check
+	cancel   context.CancelCauseFunc
+	cause    error
 
 	mu    sync.Mutex
 	timer *time.Timer // nil after Stop
 	probe Probe
-	idle  int  // consecutive checks without progress
-	moved bool // at any check
+	idle  int // consecutive checks without progress
 }
 
-// Start returns a context that ends with cause when the limit is reached. The caller must call Stop.
-// With Extend, the context has no deadline of its own, and only its cause shows that it has expired.
-func (l Limit) Start(ctx context.Context, cause error) (context.Context, *Timeout) {
-	t := &Timeout{limit: l}
-	if l.Extend {
-		var cancel context.CancelCauseFunc
-		ctx, cancel = context.WithCancelCause(ctx)
-		t.expire = func() { cancel(cause) }
-		t.release = func() { cancel(nil) }
-	} else {
-		ctx, t.release = context.WithTimeoutCause(ctx, l.Duration, cause)
-	}
+// Start returns a context that ends with cause after limit without progress. It has no deadline of its
+// own, so only its cause shows that it has expired. The caller must call Stop.
+func Start(ctx context.Context, limit time.Duration, cause error) (context.Context, *Timeout) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	t := &Timeout{interval: limit / checksPerLimit, cancel: cancel, cause: cause}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.timer = time.AfterFunc(l.Duration/checksPerLimit, t.check)
+	t.timer = time.AfterFunc(t.interval, t.check)
 	return ctx, t
 }
 
@@ -65,13 +44,12 @@ func (t *Timeout) check() {
 	}
 	t.idle++
 	if touched := t.touched.Swap(false); t.probe.Moved() || touched {
-		t.idle, t.moved = 0, true
+		t.idle = 0
 	}
-	switch {
-	case t.idle < checksPerLimit:
-		t.timer.Reset(t.limit.Duration / checksPerLimit)
-	case t.limit.Extend:
-		t.expire()
+	if t.idle < checksPerLimit {
+		t.timer.Reset(t.interval)
+	} else {
+		t.cancel(t.cause)
 	}
 }
 
@@ -83,7 +61,7 @@ func (t *Timeout) Stop() {
 		t.timer.Stop()
 		t.timer = nil
 	}
-	t.release()
+	t.cancel(nil)
 }
 
 // Observe counts the progress that p detects, instead of that of an earlier probe.
@@ -95,16 +73,6 @@ func (t *Timeout) Observe(p Probe) {
 
 // Body returns body with each read counted as progress.
 func (t *Timeout) Body(body io.ReadCloser) io.ReadCloser { return countedBody{body, t} }
-
-// Explain replaces the error of an expired timeout with [ErrTooSlow] if Extend would have prevented it.
-func (t *Timeout) Explain(err error) error {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if !t.limit.Extend && t.moved && t.idle < checksPerLimit/2 {
-		return ErrTooSlow
-	}
-	return err
-}
 
 type countedBody struct {
 	io.ReadCloser
@@ -120,5 +88,10 @@ func (b countedBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// LimitOf returns the timeout of a connection.
-func LimitOf(spec *odb.OutgoingSpec) Limit { return Limit{spec.Timeout.Std(), true} }
+// Within applies a call's own limit, which progress does not extend. 0 means that it has none.
+func Within(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	if limit == 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, limit)
+}

@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/pool"
+	"signalbox.internal/node/internal/connector/progress"
 	"signalbox.internal/odb"
 )
 
@@ -74,7 +75,7 @@ func (l *link) dial(ctx context.Context) (*conn, error) {
 			return nil, connector.AtStep(connector.StepLogin, err)
 		}
 	}
-	socket, err := connector.Dial(ctx, l.host, l.spec, connector.Address(l.spec, 6379, 6379))
+	socket, err := connector.Dial(ctx, progress.Host(l.host), l.spec, connector.Address(l.spec, 6379, 6379))
 	if err != nil {
 		return nil, err
 	}

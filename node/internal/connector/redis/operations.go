@@ -14,6 +14,7 @@ import (
 	redigo "github.com/gomodule/redigo/redis"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/progress"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 )
@@ -123,7 +124,8 @@ func (l *link) run(ctx context.Context, call *service.Call, commands [][]connect
 		}
 		writes = writes || !reads
 	}
-	err = l.pool.Do(ctx, func(c *conn) (clean bool, err error) {
+	err = l.pool.Transfer(ctx, func(c *conn, timeout *progress.Timeout) (clean bool, err error) {
+		timeout.Observe(progress.NewProbe(c.socket, progress.Unlimited))
 		c.limit.left = int64(l.spec.Redis.MaxReply)
 		if atomic { // If MULTI is denied, the commands must not be sent: they would run one by one.
 			reply, err := c.client.Do("MULTI")

@@ -99,7 +99,7 @@ func (l *link) exchange(ctx context.Context, frame []byte, o exchangeOptions, re
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, deadline.Sub(start))
 	}
-	return l.pool.Transfer(ctx, true, func(s *slot, timeout *progress.Timeout) (bool, error) {
+	return l.pool.Transfer(ctx, func(s *slot, timeout *progress.Timeout) (bool, error) {
 		c, err := l.connectionFor(ctx, s, o)
 		if err != nil {
 			return false, connector.Unavailable(l.host.Name(), false, err)

@@ -23,7 +23,7 @@ func TestSlowLinks(t *testing.T) {
 			}
 		})
 		b := connect(t, fmt.Sprintf("127.0.0.1:%d", link.Port(t, server)),
-			fmt.Sprintf(`,"tcp":{"framing":"line"},"timeout":%q,"extend_timeout":%t`, connectortest.SlowTimeout, link.Extend))
+			fmt.Sprintf(`,"tcp":{"framing":"line"},"timeout":%q`, connectortest.SlowTimeout))
 		_, err := b.Do(ctx, "tcp.request", `{"connection":"peer","text":"`+payload+`"}`)
 		return err
 	})

@@ -2,6 +2,7 @@ package websocket
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -90,18 +91,15 @@ type response struct {
 type sendResult struct{}
 
 func send(ctx context.Context, l *link, c *service.Call, a *sendArgs) (sendResult, error) {
-	return sendResult{}, l.exchange(ctx, c, a, progress.LimitOf(l.spec), nil)
+	return sendResult{}, l.exchange(ctx, c, a, 0, nil)
 }
 
 func request(ctx context.Context, l *link, c *service.Call, a *requestArgs) (r response, err error) {
-	limit, timeout := int64(l.spec.WebSocket.MaxMessage), progress.LimitOf(l.spec)
-	if a.TimeoutMS > 0 {
-		timeout = progress.Limit{Duration: time.Duration(a.TimeoutMS) * time.Millisecond}
-	}
+	limit := int64(l.spec.WebSocket.MaxMessage)
 	w := &waiter{response: make(chan message, 1), accepts: func(m message) bool {
 		return a.Match == "" || int64(len(m.data)) > limit || fieldOf(m.data, a.Match) == a.matched
 	}}
-	if err = l.exchange(ctx, c, &a.sendArgs, timeout, w); err != nil {
+	if err = l.exchange(ctx, c, &a.sendArgs, time.Duration(a.TimeoutMS)*time.Millisecond, w); err != nil {
 		return r, err
 	}
 	switch m := <-w.response; {
@@ -121,8 +119,8 @@ func request(ctx context.Context, l *link, c *service.Call, a *requestArgs) (r r
 }
 
 // exchange sends a message. If it succeeds, w has its response; without w,
-// the server has read the message.
-func (l *link) exchange(ctx context.Context, c *service.Call, a *sendArgs, limit progress.Limit, w *waiter) error {
+// the server has read the message. ownLimit replaces the connection's timeout, unless it is 0.
+func (l *link) exchange(ctx context.Context, c *service.Call, a *sendArgs, ownLimit time.Duration, w *waiter) error {
 	data, err := a.Bytes(c, l.name, int64(l.spec.WebSocket.MaxMessage), limitSetting)
 	if err != nil {
 		return err
@@ -135,8 +133,12 @@ func (l *link) exchange(ctx context.Context, c *service.Call, a *sendArgs, limit
 	if w != nil {
 		p = l.requesters
 	}
-	limited, timeout := limit.Start(ctx, context.DeadlineExceeded)
+	limited, cancel := progress.Within(ctx, ownLimit)
+	defer cancel()
+	limit := cmp.Or(ownLimit, l.spec.Timeout.Std())
+	limited, timeout := progress.Start(limited, limit, context.DeadlineExceeded)
 	defer timeout.Stop()
+	start := time.Now()
 	sent, err := p.exchange(limited, timeout, kind, data, w)
 	switch {
 	case err == nil:
@@ -144,13 +146,10 @@ func (l *link) exchange(ctx context.Context, c *service.Call, a *sendArgs, limit
 	case ctx.Err() != nil:
 		return connector.Stopped(ctx, l.name)
 	case limited.Err() != nil && sent:
-		err = fmt.Errorf("no response within %s", limit.Duration)
-		if limit == progress.LimitOf(l.spec) { // no setting extends a call's own timeout
-			err = timeout.Explain(err)
-		}
+		err = fmt.Errorf("no response within %s", limit)
 	}
 	seen := l.unavailable(sent, err)
-	if limited.Err() != nil {
+	if limited.Err() != nil || !sent && time.Since(start) >= limit { // the handshake has its own deadline
 		seen.Err.Code, seen.Err.Status = service.CodeTimeout, http.StatusGatewayTimeout
 	}
 	return seen

@@ -28,7 +28,7 @@ func TestSlowLinks(t *testing.T) {
 					}
 				})
 				b := connect(t, fmt.Sprintf("127.0.0.1:%d", link.Port(t, server)),
-					fmt.Sprintf(`,"websocket":{"max_message":"8MiB"},"timeout":%q,"extend_timeout":%t`, connectortest.SlowTimeout, link.Extend))
+					fmt.Sprintf(`,"websocket":{"max_message":"8MiB"},"timeout":%q`, connectortest.SlowTimeout))
 				_, err := b.Do(ctx, "websocket.request", `{"connection":"feed","text":"`+texts[0]+`"}`)
 				return err
 			})
