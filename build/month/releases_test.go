@@ -53,8 +53,6 @@ func (m *month) addFeatures() {
 	m.deployIntegration("stock", "catalog", "adt")
 	m.test.run("deploy", m.source("sales.ts"))
 	m.test.run("set", "channel", "orders", "method=POST", "path=/orders", "service="+workflow)
-	m.test.run("set", "channel", "meter", "readings.buffer=disk")
-	m.test.run("set", "outgoing", "erp", "wait_throttled=true")
 	m.release()
 	for _, s := range m.sites {
 		s.underLoad(func() { m.promote(s, "--take", "all") })

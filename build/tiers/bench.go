@@ -11,7 +11,7 @@ import (
 // process's CPU time. Other load hardly changes those, so their packages run at the same time.
 var longWindows = map[string][]string{
 	"node/tests":           {"TestWearOfReadings"},
-	"node/tests/protocols": {"TestDrainingAWeekOfReadings", "TestWearOfBufferedMQTT", "TestWearOfBufferedReadings"},
+	"node/tests/protocols": {"TestDrainingAWeekOfReadings", "TestWearOfBufferedMQTT", "TestWearOfBufferedReadings", "TestWearOfDefaultBuffers"},
 	"node/tests/services":  {"TestWaitingRuns"},
 }
 

@@ -52,7 +52,7 @@ export default async function definitions(kit) {
     await button('Save').click()
     await heading('e2e.partner')
     const { body } = await api('definitions/outgoing/e2e.partner')
-    assert.deepEqual(body.spec, { url: 'http://127.0.0.1:9/x', wait_throttled: true, extend_timeout: true, breaker: { failures: 7 } })
+    assert.deepEqual(body.spec, { url: 'http://127.0.0.1:9/x', breaker: { failures: 7 } })
     await page.getByRole('tab', { name: 'Form' }).click()
     await unfold(page, 'Advanced')
     await look('form')

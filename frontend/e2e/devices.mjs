@@ -111,7 +111,7 @@ async function registers({ page, short, step, look, api, at, button, field, row,
     assert.deepEqual(await save('channel', 'hall'), {
       transport: 'modbus', connection: 'meters', service: 'readings.forward', nodes: node,
       modbus: { unit: 2, registers: { voltage: 'holding:0:float32:cdab', temperature: 'holding:2:int16', spare: 'holding:100:uint16' } },
-      readings: { buffer: 'disk', values: { voltage: { unit: 'V' }, temperature: { scale: 0.1, offset: -0.5, unit: '°C' } } },
+      readings: { values: { voltage: { unit: 'V' }, temperature: { scale: 0.1, offset: -0.5, unit: '°C' } } },
     })
     assert.deepEqual((await until(() => received.find((one) => one.channel === 'hall'), 'a reading')).values, { voltage: 230.5, temperature: 21.2, spare: null })
     await at('/devices')

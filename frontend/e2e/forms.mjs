@@ -11,13 +11,9 @@ import { entriesOf, fieldsOf, marker, samplesOf, specOf, valuesOf } from './samp
 const anySecret = new RegExp(`${marker}-|PRIVATE KEY`)
 const code = "import { service } from '@signalbox/sdk'\nexport const sample = service({ name: 'service', handle: () => null })\n"
 
-const buffered = { readings: { buffer: 'disk' } }
-const extended = { extend_timeout: true }
 /** The settings that the app adds to new definitions. */
 const proposed = {
-  'outgoing.http': { wait_throttled: true, ...extended }, 'outgoing.tcp': extended,
-  'outgoing.amqp': extended, 'outgoing.mqtt': extended, 'outgoing.kafka': extended, 'outgoing.websocket': extended,
-  'outgoing.modbus': { modbus: { response_timeout: '1s' } }, 'channel.modbus': buffered, 'channel.mqtt': buffered, 'channel.opcua': buffered,
+  'outgoing.modbus': { modbus: { response_timeout: '1s' } },
 }
 
 export default async function forms(kit) {

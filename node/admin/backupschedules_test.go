@@ -149,7 +149,7 @@ func TestBackupScheduleIsValidated(t *testing.T) {
 			t.Errorf("%s: got %+v, want one error at %s", spec, p, pointer)
 		}
 	}
-	planned := must2(plan("- {kind: outgoing, name: vault, spec: {url: 'https://erp.example', extend_timeout: true}}\n" + nightlyYAML))(t)
+	planned := must2(plan("- {kind: outgoing, name: vault, spec: {url: 'https://erp.example'}}\n" + nightlyYAML))(t)
 	if len(planned.Warnings) != 1 || !strings.Contains(planned.Warnings[0], "has type http, so every backup will fail") {
 		t.Errorf("a connection without files: warnings %q", planned.Warnings)
 	}

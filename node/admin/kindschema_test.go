@@ -14,7 +14,7 @@ func TestKindsMarkUnsupportedPresets(t *testing.T) {
 		r := newRigWith(t, func(cfg *parts, _ *box) {
 			cfg.Admit = func(context.Context, []odb.Change) error { return err }
 		})
-		if got := strings.Contains(string(r.call(t, "GET", "/api/v1/kinds", "").body), `"x-unsupported":{"extend_timeout":true,"modbus.response_timeout":true,"wait_throttled":true}`); got != want {
+		if got := strings.Contains(string(r.call(t, "GET", "/api/v1/kinds", "").body), `"x-unsupported":{"modbus.response_timeout":true}`); got != want {
 			t.Errorf("after %v: marked = %v, want %v", err, got, want)
 		}
 	}

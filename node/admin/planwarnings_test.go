@@ -21,7 +21,6 @@ func TestPlanHasTheWarningsOfTheSave(t *testing.T) {
 		"prefix":         {"variable", `{"value":"secret:abc"}`, "/value"},
 		"no-sender":      {"notifier", `{"type":"mail","connection":"mail","to":[{"var":"recipient"}]}`, "/from"},
 		"bound-time":     {"job", `{"service":"demo.echo","at":{"var":"past"}}`, "/at"},
-		"whole-transfer": {"outgoing", `{"url":"https://erp.example"}`, "/extend_timeout"},
 		"no-certificate": {"balancer", `{"https_only":true}`, "/https_only"},
 	} {
 		plan := must2(c.Plan(ctx, client.PlanRequest{Documents: documentOf(d.kind, name, d.spec)}))(t)

@@ -67,7 +67,7 @@ func (a *throttlingAPI) serve(t *testing.T, n *nodetest.Node) (connect func(sett
 	n.Apply("{kind: outgoing, name: inbox, spec: {type: folder, folder: {root: inbox}}}")
 	n.Deploy("shop", throttledTS)
 	return func(settings string) {
-		n.Apply(fmt.Sprintf("{kind: outgoing, name: api, spec: {url: %q, allow: [127.0.0.1], ping_every: 0s, wait_throttled: true, %s}}", server.URL, settings))
+		n.Apply(fmt.Sprintf("{kind: outgoing, name: api, spec: {url: %q, allow: [127.0.0.1], ping_every: 0s, %s}}", server.URL, settings))
 	}
 }
 

@@ -7310,7 +7310,6 @@ export const CauseCode = {
   ConnectionRefused: "connection_refused",
   ConnectionLost: "connection_lost",
   NoResponse: "no_response",
-  SlowTransfer: "slow_transfer",
   TLSNotOffered: "tls_not_offered",
   TLSUntrusted: "tls_untrusted",
   TLSWrongHost: "tls_wrong_host",

@@ -20,7 +20,7 @@ func TestDeleteAsksAboutBuffer(t *testing.T) {
 	}
 	t.Parallel()
 	const (
-		buffered = `{"transport":"mqtt","readings":{"buffer":"disk"}}`
+		buffered = `{"transport":"mqtt"}`
 		fifty    = `{"channel":"site","backlog":{"messages":50}}`
 	)
 	for name, test := range map[string]struct {
@@ -31,7 +31,7 @@ func TestDeleteAsksAboutBuffer(t *testing.T) {
 		"confirmed":    {spec: buffered, status: fifty, warning: "50 waiting messages", yes: true, deleted: true},
 		"not running":  {spec: buffered, warning: "not running"},
 		"empty":        {spec: buffered, status: `{"channel":"site","backlog":{"messages":0}}`, deleted: true},
-		"no buffer":    {spec: `{"transport":"mqtt"}`, deleted: true},
+		"no buffer":    {spec: `{"transport":"mqtt","readings":{"buffer":"memory"}}`, deleted: true},
 		"older script": {spec: `{"transport":"modbus"}`, status: fifty, warning: "50 waiting messages", deleted: true},
 	} {
 		t.Run(name, func(t *testing.T) {

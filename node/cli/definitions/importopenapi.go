@@ -146,12 +146,7 @@ func (im *openAPIImport) createConnection(ctx context.Context, documentURL strin
 	if im.url = cmp.Or(im.url, documentURL); im.url == "" {
 		return "", command.Usagef("the document has no absolute server URL; specify one with --url")
 	}
-	return "created", im.create(ctx, c, !lacksWaitThrottled(ctx, c))
-}
-
-// lacksWaitThrottled reports whether a member of the cluster runs a release without that setting.
-func lacksWaitThrottled(ctx context.Context, c *client.Client) bool {
-	return lacksHTTPSetting(ctx, c, "wait_throttled")
+	return "created", im.create(ctx, c)
 }
 
 // lacksHTTPSetting reports whether a member of the cluster does not know a boolean setting of HTTP connections.
@@ -162,14 +157,12 @@ func lacksHTTPSetting(ctx context.Context, c *client.Client, name string) bool {
 	return ok && problem.Code == client.CodeInvalid
 }
 
-func (im *openAPIImport) create(ctx context.Context, c *client.Client, waitThrottled bool) error {
+func (im *openAPIImport) create(ctx context.Context, c *client.Client) error {
 	spec, err := json.Marshal(struct {
 		URL      string   `json:"url"`
 		Security string   `json:"security,omitempty"`
 		Allow    []string `json:"allow,omitempty"`
-		Wait     bool     `json:"wait_throttled,omitempty"`
-		Extend   bool     `json:"extend_timeout,omitempty"`
-	}{im.url, im.security, im.allow, waitThrottled, !lacksHTTPSetting(ctx, c, "extend_timeout")})
+	}{im.url, im.security, im.allow})
 	if err != nil {
 		return fmt.Errorf("encode connection: %w", err)
 	}

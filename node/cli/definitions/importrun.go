@@ -26,9 +26,7 @@ type importRun struct {
 	dryRun bool
 	code   *project // deployed in the same revision; nil if there is none
 
-	noWaitThrottled bool // see lacksWaitThrottled
-	noKeepSlashes   bool
-	extendTimeout   bool // every member supports that setting
+	noKeepSlashes bool // a member lacks that setting
 }
 
 func (im *importRun) flags(cmd *cobra.Command) {
@@ -77,8 +75,6 @@ func (im *importRun) run(ctx context.Context, convert func(current []odb.Definit
 	if err != nil {
 		return err
 	}
-	im.noWaitThrottled = lacksWaitThrottled(ctx, c)
-	im.extendTimeout = !lacksHTTPSetting(ctx, c, "extend_timeout")
 	im.noKeepSlashes = lacksHTTPSetting(ctx, c, "keep_slashes")
 	result, err := convert(current)
 	if err != nil {

@@ -33,7 +33,7 @@ func (s *site) serve(connection, settings string, handler http.HandlerFunc) {
 		}
 	}))
 	s.t.Cleanup(server.Close)
-	s.connect(connection, "type: http, url: '%s/v1', ping_path: /ping, wait_throttled: true, %s", server.URL, settings)
+	s.connect(connection, "type: http, url: '%s/v1', ping_path: /ping, %s", server.URL, settings)
 }
 
 func (s *site) usePartner(connection string) *partner {

@@ -150,7 +150,7 @@ func loadFromSFTP(s *site, db database) {
 		s.drop(name, fmt.Sprintf("sku;qty;unit\nA1;%d;pc\n", n))
 		s.must(os.Chtimes(filepath.Join(s.in, name), modified, modified))
 	}
-	s.deploy("stock", "'*.csv'", "'*.txt', oldest_first: true")
+	s.deploy("stock", "'*.csv'", "'*.txt'")
 	testkit.Eventually(s.t, "both files are done", func() bool { return len(testkit.Glob(s.t, s.in, "done/*/export-*")) == 2 })
 	s.hasRows(db, "SELECT qty FROM stock WHERE sku = 'A1'", "10")
 }
@@ -293,7 +293,7 @@ func exportTimes(s *site, db database) {
 
 // Keys that the table would regard as equal must not overwrite each other.
 func distinguishKeys(s *site, db database) {
-	s.deploy("keys", "postgres", db.driver, "settle:", "oldest_first: true, settle:")
+	s.deploy("keys", "postgres", db.driver)
 	s.drop("1.json", `[{"code":"b","at":"2027-10-31T00:30:00Z","n":1,"note":" x "},
 		{"code":"b ","at":"2027-10-31T00:30:00Z","n":2,"note":null},
 		{"code":"b","at":"2027-10-31T01:30:00Z","n":3,"note":null},

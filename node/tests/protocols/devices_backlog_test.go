@@ -20,7 +20,7 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-const onDisk = "service: site.send, attempts: 1, readings: {buffer: disk}"
+const onDisk = "service: site.send, attempts: 1"
 
 // startBacklog returns a single node with readings in its disk buffer.
 func startBacklog(t *testing.T) (*nodetest.Node, *bufferedSite) {
@@ -166,19 +166,4 @@ func TestRestoreReportsTheLostBacklog(t *testing.T) {
 	s.must(recovery.Restore(t.Context(), recovery.RestoreConfig{File: file, Passphrase: phrase, Dir: dir, Values: ports}))
 	s.admin, _ = startNodeIn(t, dir)
 	s.awaitFinding(api.ConditionReadingsLost, "restored from a backup")
-}
-
-func TestMemoryBufferWarning(t *testing.T) {
-	testkit.Needs(t, testkit.Integration)
-	t.Parallel()
-	n, _ := startNode(t)
-	port, _, _ := counter(t)
-	n.Apply(modbusConnection(port, ""))
-	for settings, want := range map[string]bool{"": true, ", readings: {buffer: disk}": false} {
-		text := modbusChannel(`registers: {n: "input:0"}`, "service: record"+settings)
-		out, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "test.yaml", Text: text}}})
-		if err != nil || strings.Contains(fmt.Sprint(out.Warnings), "set readings.buffer=disk") != want {
-			t.Errorf("%q: got %q, %v", settings, out.Warnings, err)
-		}
-	}
 }

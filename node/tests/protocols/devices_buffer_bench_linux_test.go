@@ -20,7 +20,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-const batchedOnDisk = "service: site.send, readings: {buffer: disk, batch: 10s}"
+const batchedOnDisk = "service: site.send, readings: {batch: 10s}"
 
 // One of three replicas forwards a reading per second to an API.
 func TestWearOfBufferedReadings(t *testing.T) {

@@ -159,7 +159,7 @@ func TestPollingContinuesWhileAReplacedCallHangs(t *testing.T) {
 	s.uplink.Start()
 	s.admin.Apply(fmt.Sprintf(`{kind: outgoing, name: uplink, spec: {url: "http://127.0.0.1:%d", type: http, allow: [127.0.0.1], timeout: 10m}}`, s.uplink.Port))
 	for _, every := range []string{"50ms", "60ms", "70ms"} {
-		s.poll(every, "service: site.send, timeout: 10m, readings: {buffer: disk}")
+		s.poll(every, "service: site.send, timeout: 10m")
 		testkit.Eventually(t, "a post hangs", func() bool { return s.posts.Load() > 0 })
 		s.awaitPolls(10)
 	}
@@ -178,9 +178,9 @@ func TestDiskBufferOutlivesItsChannel(t *testing.T) {
 	n, _ := startNodeIn(t, dir)
 	s := newBufferedSite(t, n.API)
 	s.disableBreaker()
-	s.poll("50ms", "service: site.send")
+	s.poll("50ms", "service: site.send, readings: {buffer: memory}")
 	s.awaitPolls(10)
-	const disk = "service: site.send, max_wait: 1ms, attempts: 1, readings: {buffer: disk, batch: 200ms}"
+	const disk = "service: site.send, max_wait: 1ms, attempts: 1, readings: {batch: 200ms}"
 	s.poll("50ms", disk)
 	s.awaitPolls(10)
 	s.poll("50ms", disk+", enabled: false")
@@ -208,12 +208,12 @@ func TestPausedChannelFillsItsBuffer(t *testing.T) {
 	n, r := startNode(t)
 	s := newBufferedSite(t, n.API)
 	r.failing.Store(true)
-	s.poll("10ms", "service: record, attempts: 1, pause_after: 1, readings: {buffer: disk, max_size: 2KiB}")
+	s.poll("10ms", "service: record, attempts: 1, pause_after: 1, readings: {max_size: 2KiB}")
 	unresolved(t, n, 1)
 	kittest.AwaitProblem(t, n, "paused after dead letters")
 	s.awaitFinding(api.ConditionReadingsLost, "the buffer was full")
 	r.failing.Store(false)
-	s.poll("10ms", "service: record")
+	s.poll("10ms", "service: record, readings: {buffer: memory}")
 	if got := r.await(t, `"values"`); !strings.Contains(got[0], `{"n":2}`) {
 		t.Errorf("got %q, want the reading after the dead letter", got)
 	}
@@ -224,7 +224,7 @@ func TestPollingNodeCrashesWithoutQuorum(t *testing.T) {
 	t.Parallel()
 	boxes := replicatedFleet(t, nodetest.FleetConfig{})
 	s := newBufferedSite(t, boxes[0].API)
-	s.poll("100ms", "service: site.send, max_wait: 1s, readings: {buffer: disk, batch: 1s}, nodes: "+boxes[0].Name)
+	s.poll("100ms", "service: site.send, max_wait: 1s, readings: {batch: 1s}, nodes: "+boxes[0].Name)
 	s.awaitPolls(20)
 	boxes[1].Freeze()
 	boxes[2].Freeze()

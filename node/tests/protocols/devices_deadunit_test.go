@@ -47,7 +47,7 @@ func TestDeadUnitHasItsOwnFinding(t *testing.T) {
 	s := newBufferedSite(t, n.API)
 	connectGateway(t, n, r)
 	s.awaitFinding(api.ConditionConnectionDown, "uplink")
-	for _, settings := range []string{onDisk, "service: record"} {
+	for _, settings := range []string{onDisk, "service: record, readings: {buffer: memory}"} {
 		s.poll("100ms", settings)
 		if f := s.awaitFinding(api.ConditionReadingsDegraded, "unit 1"); f.Name != "poll" || f.NoAlert {
 			t.Errorf("got %+v, want an alert for the channel", f)

@@ -22,7 +22,7 @@ func TestEditsDoNotMovePolling(t *testing.T) {
 	s.disableBreaker()
 	const edits = 4
 	for i := range edits + 1 {
-		s.poll(fmt.Sprint(50+i, "ms"), "service: site.send, readings: {buffer: disk}")
+		s.poll(fmt.Sprint(50+i, "ms"), "service: site.send")
 		s.awaitPolls(20)
 	}
 	s.uplink.Start()
@@ -52,7 +52,7 @@ func newForwarder(t *testing.T, attempts int) *forwarder {
 	var code integrations.Code
 	f.must(nil, n.API.StarterCode(t.Context(), integrations.CodeRequest{Name: "readings", Language: "typescript", Target: "http", Connection: "api", WithChannel: true}, &code))
 	f.must(n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{{Name: "readings", Files: code.Files}}}))
-	f.poll("1s", fmt.Sprintf("service: readings.forward, attempts: %d, readings: {buffer: disk}", attempts))
+	f.poll("1s", fmt.Sprintf("service: readings.forward, attempts: %d", attempts))
 	testkit.Eventually(t, "the first reading is posted", func() bool { return len(f.received()) > 0 })
 	return f
 }

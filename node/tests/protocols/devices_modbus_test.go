@@ -108,9 +108,9 @@ func TestStoppedChannelStoresItsReadings(t *testing.T) {
 	n, r := startNode(t)
 	r.failing.Store(true)
 	n.Apply(modbusConnection(port, ", ping_every: 0s"))
-	n.Apply(modbusChannel(`every: 100ms, registers: {n: "input:0"}`, "service: record, backoff: 4m"))
+	n.Apply(modbusChannel(`every: 100ms, registers: {n: "input:0"}`, "service: record, backoff: 4m, readings: {buffer: memory}"))
 	testkit.Eventually(t, "readings wait", func() bool { return reads.Load() > 3 && r.failures.Load() > 0 })
-	n.Apply(modbusChannel(`every: 1h, registers: {other: "input:0"}`, "service: record, attempts: 1000"))
+	n.Apply(modbusChannel(`every: 1h, registers: {other: "input:0"}`, "service: record, attempts: 1000, readings: {buffer: memory}"))
 	messages := unresolved(t, n, 3)
 	r.failing.Store(false)
 	for _, m := range messages {

@@ -122,7 +122,7 @@ func TestOPCUAChanges(t *testing.T) {
 	for i := range 200 {
 		fmt.Fprintf(&nodes, "c%d: @C%d, ", i, i)
 	}
-	subscribe("attempts: 100, backoff: 100ms", nodes.String()+"running: @Running")
+	subscribe("attempts: 100, backoff: 100ms, readings: {buffer: memory}", nodes.String()+"running: @Running")
 	r.await(t, `"name":"running"`, `"value":false`)
 	r.failing.Store(true)
 	write("Counting", true)

@@ -127,7 +127,7 @@ func TestPaymentsAreSettledAfterARestore(t *testing.T) {
 func settlePayments(t *testing.T, n *nodetest.Node, restore bool) {
 	t.Helper()
 	url, ledger := shopPartner(t)
-	n.Apply(fmt.Sprintf("{kind: outgoing, name: partner, spec: {type: http, url: %q, allow: [127.0.0.1], breaker: {failures: 0}}}", url))
+	n.Apply(fmt.Sprintf("{kind: outgoing, name: partner, spec: {type: http, url: %q, allow: [127.0.0.1], wait_throttled: false, breaker: {failures: 0}}}", url))
 	publishToShop(t, n, "shop.pay", `"unbooked"`, `"charged"`, `"dropped"`, `"throttled"`)
 	if restore {
 		n = nodetest.Start(t, nodetest.Options{Dir: restoreBackup(t, n)})

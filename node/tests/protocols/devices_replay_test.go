@@ -174,7 +174,7 @@ func TestLimitsRepeatNoWriteOfAJob(t *testing.T) {
 	writes := countingDevice(t, r.Node, true)
 	r.deploy("plc", `w(1); ctx.conn.http("api").post("/"); ctx.conn.http("api").post("/")`)
 	r.Apply(`{kind: job, name: j, spec: {at: "2999-01-01 00:00", service: replay, timeout: 1m, retries: 1, backoff: 1s}}`)
-	for code, limit := range map[string]string{"outgoing_rate_limited": "rate_limit: {requests: 1, per: 1h}", "outgoing_throttled": "wait_throttled: true"} {
+	for code, limit := range map[string]string{"outgoing_rate_limited": "rate_limit: {requests: 1, per: 1h}, wait_throttled: false", "outgoing_throttled": ""} {
 		r.Apply(fmt.Sprintf("{kind: outgoing, name: api, spec: {url: %q, allow: [127.0.0.1], ping_every: 0s, %s}}", partner.URL, limit))
 		run, err := r.API.RunJob(t.Context(), "j", nil)
 		if err != nil {

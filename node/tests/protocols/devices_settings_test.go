@@ -15,7 +15,7 @@ func TestReadingsSettings(t *testing.T) {
 		t.Fatal(err)
 	}
 	for settings, want := range map[string]string{
-		`{"buffer":"memory"}`:                     `"input:0"}},"service"`,
+		`{"buffer":"auto"}`:                       `"input:0"}},"service"`,
 		`{"values":{"t":{"unit":"V","scale":1}}}`: `"readings":{"values":{"t":{"unit":"V"}}}`,
 		`{"values":{"t":{"scale":0.1}}}`:          `/readings/values/t:{{"scale":0.1}`,
 		`{"values":{"t":{"scale":0}}}`:            "must not be 0",

@@ -18,7 +18,7 @@ func TestWearOfBufferedMQTT(t *testing.T) {
 	const settling, window = 35, 120 // seconds; the setup is written during the first
 	boxes := replicatedFleet(t, nodetest.FleetConfig{Disk: "4g", Metered: true, Settings: map[string]string{"log_level": "info"}})
 	s := newMQTTSite(t, boxes[0].API)
-	s.subscribe("service: plant.send, readings: {buffer: disk, batch: 10s}, nodes: " + boxes[0].Name)
+	s.subscribe("service: plant.send, readings: {batch: 10s}, nodes: " + boxes[0].Name)
 	var before []int64
 	for tick := time.Tick(time.Second); s.sent < settling+window; <-tick {
 		if s.sent == settling {

@@ -69,7 +69,7 @@ func (s *mqttSite) subscribe(settings string) {
 	s.t.Helper()
 	s.define(settings)
 	s.awaitStatus(func(c api.ChannelSummary) bool {
-		return c.State == api.ChannelUp && c.Buffered == strings.Contains(settings, "disk")
+		return c.State == api.ChannelUp && c.Buffered != strings.Contains(settings, "memory")
 	})
 }
 
@@ -136,6 +136,20 @@ func (s *mqttSite) awaitNumbers(repeats int) {
 	}
 }
 
+// The outage exceeds the queue of the broker, which has Mosquitto's default limit.
+func TestMQTTOutlastsAnOutageByDefault(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	n, _ := startNode(t)
+	s := newMQTTSite(t, n.API)
+	s.subscribe("service: plant.send")
+	s.uplink.Stop()
+	s.publish(1500)
+	s.awaitBuffered(1500)
+	s.uplink.Start()
+	s.awaitNumbers(0)
+}
+
 // The session and the order outlast each change, with messages at the broker and in the buffer.
 func TestMQTTBufferIsTurnedOnAndOff(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
@@ -143,22 +157,19 @@ func TestMQTTBufferIsTurnedOnAndOff(t *testing.T) {
 	dir := testkit.DataDir(t)
 	n, _ := startNodeIn(t, dir)
 	s := newMQTTSite(t, n.API)
-	s.subscribe("service: plant.send")
+	const unbuffered = "service: plant.send, readings: {buffer: memory}"
+	s.subscribe(unbuffered)
 	s.publish(1)
 	s.awaitNumbers(0)
-	status, err := n.API.Status(t.Context())
-	if err != nil || !strings.Contains(fmt.Sprint(status.Warnings), "readings.buffer=disk") {
-		t.Errorf("got the warnings %q, %v", status.Warnings, err)
-	}
 
 	s.uplink.Stop()
 	s.publish(120)
-	s.define("service: plant.send, readings: {buffer: disk}")
+	s.define("service: plant.send")
 	s.awaitBuffered(120)
 	s.must(nil, n.Stop())
 	s.publish(10)
 	s.admin, _ = startNodeIn(t, dir)
-	s.define("service: plant.send")
+	s.define(unbuffered)
 	s.publish(10)
 	s.awaitBuffered(140)
 	s.uplink.Start()
@@ -177,7 +188,7 @@ func TestFullMQTTBufferRaisesAnAlert(t *testing.T) {
 	n, r := startNode(t)
 	s := newMQTTSite(t, n.API)
 	r.failing.Store(true)
-	s.subscribe("service: record, attempts: 1, pause_after: 1, readings: {buffer: disk, max_size: 1KiB}")
+	s.subscribe("service: record, attempts: 1, pause_after: 1, readings: {max_size: 1KiB}")
 	s.publish(15)
 	dead := unresolved(t, n, 1)[0]
 	if f := s.awaitFinding(api.ConditionReadingsDegraded, "buffer is full"); !f.Cause.Is(base.CauseBufferFull) || f.NoAlert {
@@ -209,10 +220,10 @@ func TestMQTTReadingsOutlastALostQuorum(t *testing.T) {
 	s := newMQTTSite(t, boxes[0].API)
 	named := "service: plant.accept, nodes: " + boxes[0].Name
 	s.admin.Apply(`{kind: channel, name: send, spec: {transport: topic, topic: {name: plant}, service: plant.send}}`)
-	s.subscribe(named + ", readings: {buffer: disk, batch: 200ms}")
+	s.subscribe(named + ", readings: {batch: 200ms}")
 	s.admin.Deploy("other", `import { service } from "@signalbox/sdk";
 export const accept = service({ name: "other.accept", handle(ctx, input: any) { if (input.n < 3) ctx.publish("plant", { readings: [] }); } });`)
-	s.admin.Apply(`{kind: channel, name: unbuffered, spec: {transport: mqtt, connection: broker, mqtt: {topics: ["plant/#"]}, service: other.accept, nodes: ` + boxes[0].Name + `}}`)
+	s.admin.Apply(`{kind: channel, name: unbuffered, spec: {transport: mqtt, connection: broker, mqtt: {topics: ["plant/#"]}, service: other.accept, readings: {buffer: memory}, nodes: ` + boxes[0].Name + `}}`)
 	s.publish(1)
 	s.awaitNumbers(0)
 	s.awaitStatus(func(c api.ChannelSummary) bool { return c.Channel == "unbuffered" && !c.LastMessage.IsZero() })

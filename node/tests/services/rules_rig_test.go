@@ -85,7 +85,7 @@ func (c *cell) define() { c.work.define(c) }
 func (c *cell) connectHTTP() {
 	url := kittest.Serve(c.t, c.remote)
 	c.Apply(fmt.Sprintf("{kind: outgoing, name: %s-start, spec: {url: %q, allow: [127.0.0.1], ping_every: 0s}}", c.name, url))
-	c.connect(fmt.Sprintf("url: %q, wait_throttled: true", url))
+	c.connect(fmt.Sprintf("url: %q", url))
 }
 
 func (c *cell) connect(settings string) {

@@ -1,14 +1,13 @@
 // What a new definition starts with.
 import { getAt } from '../../api/pointer'
 import type { Kind } from '../../api/types'
-import { recommended } from '../../shared/connections/recommended'
 import { ownZone } from '../../shared/jobs/zones'
 import { hasField, withProposed } from './devices/proposed'
 
-/** The recommended settings, and the user's time zone for a schedule. */
+/** The user's time zone for a schedule. */
 export function initialSpec(kind: Kind): object {
   const isLocal = hasField(kind, 'cron') && hasField(kind, 'zone') && ownZone() !== 'UTC'
-  return { ...recommended([kind]), ...(isLocal && { zone: ownZone() }) }
+  return isLocal ? { zone: ownZone() } : {}
 }
 
 /** The settings that the form would have after the user chose a type. */

@@ -1,12 +1,8 @@
-import { Button } from '@mantine/core'
 import { Info } from 'lucide-react'
-import type { ReactNode } from 'react'
-import { may } from '../../api/role'
-import { type Cluster, type Finding, type Status, Text } from '../../api/types'
-import { href } from '../../shared/router/router'
+import { type Finding, type Status, Text } from '../../api/types'
 import { ServerText } from '../../shared/ui/Cause'
 import { Panel } from '../../shared/ui/Panel'
-import { noticeText, unbufferedChannel } from '../../shared/ui/phrases'
+import { noticeText } from '../../shared/ui/phrases'
 import { readable } from '../../shared/ui/readable'
 import { t } from '../../text'
 
@@ -15,14 +11,8 @@ function reports({ condition, kind, name }: Finding, warning: string): boolean {
   return condition === 'certificate' && warning.includes(`(${kind}/${name})`)
 }
 
-function BufferButton({ cluster, warning }: { cluster: Cluster; warning: string }): ReactNode {
-  const channel = unbufferedChannel(warning)
-  if (channel === undefined || !may(cluster, 'developer')) return null
-  return <Button variant="default" flex="none" component="a" href={href(['c', cluster.id, 'd', 'channel', channel], { tab: 'form' })}>{t('mqtt.buffer.setUp')}</Button>
-}
-
 /** The status's warnings, except those that a finding reports too. */
-export function Notices({ cluster, status }: { cluster: Cluster; status: Status }) {
+export function Notices({ status }: { status: Status }) {
   const notices = (status.warnings ?? []).filter((text) => !status.health?.findings.some((one) => reports(one, text)))
   if (notices.length === 0) return null
   return (
@@ -33,7 +23,6 @@ export function Notices({ cluster, status }: { cluster: Cluster; status: Status 
           <div className="grow">
             <ServerText text={text} reword={(original) => noticeText(original) ?? readable(original)} />
           </div>
-          <BufferButton cluster={cluster} warning={text} />
         </div>
       ))}
     </Panel>

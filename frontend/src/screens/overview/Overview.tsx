@@ -39,7 +39,7 @@ export function ClusterHome({ cluster }: { cluster: Cluster }) {
       {reachable && <DemoChecklist cluster={cluster} />}
       {(count.n > 0 || (todo.coverage !== 'complete' && !count.loading)) && <Suspense><Decisions todo={todo} rollouts={rollouts} /></Suspense>}
       {known && <Attention cluster={cluster} status={known.status} at={known.at} listed={todo.items} nothingToDo={count.n === 0 && count.exact} />}
-      {known && <Notices cluster={cluster} status={known.status} />}
+      {known && <Notices status={known.status} />}
       {!known && (reachable ? <Shown of={pending}>{() => null}</Shown> : <p className="quiet">{t('overview.nothing')}</p>)}
       {reachable && <><FirstStep cluster={cluster} /><Files files={known?.status.files ?? []} /><DemoTraffic cluster={cluster} /></>}
       {reachable && <Suspense><Integrations cluster={cluster} /></Suspense>}

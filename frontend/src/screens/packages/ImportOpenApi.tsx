@@ -3,9 +3,8 @@ import { Button, NativeSelect, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import * as api from '../../api/operations'
-import { useDefinitions, useKinds } from '../../api/queries'
+import { useDefinitions } from '../../api/queries'
 import type { Cluster, GeneratedClient } from '../../api/types'
-import { recommended } from '../../shared/connections/recommended'
 import { generateClient, maxDocumentMiB, readDocument } from '../../shared/packages/apiDocument'
 import { type Files, textOf } from '../../shared/packages/files'
 import { connectionsFor } from '../../shared/packages/TemplatePicker'
@@ -83,14 +82,13 @@ function Connection({ cluster, name, client, conflict, onDone, onClose }: Connec
   const outgoings = useDefinitions(cluster.id, 'outgoing')
   const securities = useDefinitions(cluster.id, 'security').data ?? []
   const [form, setForm] = useState<{ url?: string; allow: string; security: string }>({ allow: '', security: '' })
-  const settings = recommended(useKinds(cluster.id).data)
   const url = form.url ?? client?.url ?? ''
   const existing = outgoings.data?.find((one) => one.name === name)
   const problem = conflict ?? (existing && connectionsFor('http', [existing]).length === 0 ? t('openapi.notHttp', { name }) : undefined)
   const create = useMutation({
     mutationFn: async (generated: GeneratedClient) => {
       if (!existing) {
-        const spec = { url: url.trim(), ...settings, allow: form.allow.split(/[\s,]+/).filter(Boolean), ...(form.security && { security: form.security }) }
+        const spec = { url: url.trim(), allow: form.allow.split(/[\s,]+/).filter(Boolean), ...(form.security && { security: form.security }) }
         const written = await api.createDefinition(cluster.id, { kind: 'outgoing', body: { name, spec, reason: 'import from an OpenAPI document' } })
         notify(written.problems?.[0]?.reason ?? t('openapi.created', { name }), !!written.problems?.length)
         void queries.invalidateQueries({ queryKey: ['c', cluster.id] })

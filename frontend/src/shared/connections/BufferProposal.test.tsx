@@ -3,15 +3,15 @@ import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { act } from 'react'
 import { createRoot } from 'react-dom/client'
 import { expect, it, onTestFinished } from 'vitest'
-import type { Kind } from '../../api/types'
 import type { Field } from '../form/model'
 import { BufferProposal } from './BufferProposal'
-import { withMqttBuffer, withMqttFields } from './mqttBuffer'
+import { withMqttFields } from './mqttBuffer'
 
 ;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true
 
 const mqtt = { transport: 'mqtt' }
 const buffered = { ...mqtt, readings: { buffer: 'disk' } }
+const unbuffered = { ...mqtt, readings: { buffer: 'memory' } }
 
 /** Returns the proposal's text, and the spec after a click on each of its buttons. */
 function propose(members: string[], spec: object): { text: string; results: unknown[] } {
@@ -29,16 +29,18 @@ function propose(members: string[], spec: object): { text: string; results: unkn
   return { text: box.querySelector('p')?.textContent ?? '', results }
 }
 
-it('proposes the buffer together with a node', () => {
-  const onEach = [{ ...buffered, nodes: 'a' }, { ...buffered, nodes: 'b' }]
-  expect(propose(['a', 'b'], mqtt).results).toEqual(onEach)
-  expect(propose(['a', 'b'], buffered).results).toEqual(onEach)
+it('asks for a node or no buffer in a cluster', () => {
+  expect(propose(['a', 'b'], mqtt).results).toEqual([{ ...mqtt, nodes: 'a' }, { ...mqtt, nodes: 'b' }, unbuffered])
 })
 
-it('proposes no node where none is needed', () => {
-  expect(propose(['a'], mqtt).results).toEqual([buffered])
-  expect(propose(['a', 'b'], { ...mqtt, nodes: 'b' }).results).toEqual([{ ...buffered, nodes: 'b' }])
-  expect(propose(['a', 'b'], { ...buffered, mqtt: { shared_group: 'g' } }).results).toEqual([])
+it('offers a shared subscription a buffer on every node', () => {
+  const shared = { mqtt: { shared_group: 'g' } }
+  expect(propose(['a', 'b'], { ...mqtt, ...shared }).results).toEqual([{ ...buffered, ...shared }, { ...unbuffered, ...shared }])
+})
+
+it('asks nothing on a single node, or after a choice', () => {
+  expect(propose(['a'], mqtt).results).toEqual([])
+  for (const spec of [buffered, unbuffered, { ...mqtt, nodes: 'b' }, { ...mqtt, nodes: 'one' }]) expect(propose(['a', 'b'], spec).results).toEqual([])
 })
 
 it('says what a named node means', () => {
@@ -50,14 +52,6 @@ it('offers the other nodes if the named one is down', () => {
   const { text, results } = propose(['a', 'dead'], { ...buffered, nodes: 'dead' })
   expect(text).toContain('it is down')
   expect(results).toEqual([{ ...buffered, nodes: 'a' }])
-})
-
-it('presets the buffer only if all members support it', () => {
-  const kind = (transports: string[], more = {}): Kind => ({ name: 'channel', schema: { properties: { readings: { 'x-when': { in: transports } } }, ...more } }) as unknown as Kind
-  expect(withMqttBuffer(kind(['mqtt']), mqtt)).toEqual(buffered)
-  expect(withMqttBuffer(kind(['mqtt']), { transport: 'amqp' })).toEqual({ transport: 'amqp' })
-  expect(withMqttBuffer(kind(['modbus']), mqtt)).toEqual(mqtt)
-  expect(withMqttBuffer(kind(['mqtt'], { 'x-unsupported': { 'mqtt.readings': true } }), mqtt)).toEqual(mqtt)
 })
 
 it('hides an unused setting unless it must be removed', () => {

@@ -2,9 +2,6 @@
 import { type Key, roleName, t, time } from '../../text'
 import { definitionLabel } from './kinds'
 
-const unbuffered = /^channel (?<name>.+?): its messages wait at the broker, which drops them when its queue is full; set [^;]+ nodes=NAME(?: \((?<count>\d+) MQTT channels have no buffer\))?$/
-
-
 /** Each pattern matches a whole sentence, so that no fact is dropped. Its groups are the text's arguments. */
 const phrases: readonly (readonly [RegExp, Key])[] = [
   [/^is required$/, 'check.required'],
@@ -81,13 +78,8 @@ const labeled = (users: string): string => withoutRest(users).replace(/(\w+) "([
 /** Quotes each name of a list that the server has enumerated. */
 const quoted = (names: string): string => withoutRest(names).split(', ').map((name) => (name === '…' ? name : t('phrase.quoted', { name }))).join(', ')
 
-/** The channel that a warning about a missing MQTT buffer names. */
-export const unbufferedChannel = (text: string): string | undefined => unbuffered.exec(text)?.groups?.name
-
 /** Returns undefined for any other sentence. */
 export function phraseText(text: string): string | undefined {
-  const { name, count } = unbuffered.exec(text)?.groups ?? {}
-  if (name !== undefined) return t('phrase.unbuffered', { name }) + (count === undefined ? '' : ` ${t('phrase.unbuffered.count', { count })}`)
   const [pattern, key] = phrases.find(([one]) => one.test(text)) ?? []
   const args = { ...pattern?.exec(text)?.groups }
   const at = Date.parse(args.at ?? '')

@@ -32,12 +32,8 @@ type Config struct {
 	Disabled  bool
 	LookupEnv func(string) (string, bool) // nil finds no variable
 	Code      *Code                       // nil if only configuration is imported
-	// NoWaitThrottled omits wait_throttled, because a member of the cluster does not support it.
-	NoWaitThrottled bool
-	// NoKeepSlashes omits keep_slashes for the same reason.
+	// NoKeepSlashes omits keep_slashes, because a member of the cluster does not support it.
 	NoKeepSlashes bool
-	// ExtendTimeout sets extend_timeout on new REST connections. Every member must support it.
-	ExtendTimeout bool
 }
 
 // Convert makes definitions of an input. It changes the input, which must not be

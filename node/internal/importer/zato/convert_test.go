@@ -154,7 +154,7 @@ func TestObjects(t *testing.T) {
 		"query in it":           {"outgoing_rest", `host: "https://x.example", url_path: "/?key=planted"`, importer.Left, "", "query"},
 		"no verification":       {"outgoing_rest", `host: "https://x.example", validate_tls: "False"`, importer.Taken, `"skip_verify":true`, ""},
 		"private address":       {"outgoing_rest", `host: "http://192.168.1.1:80"`, importer.Changed, `"allow":["192.168.1.1"]`, "allowed to reach 192.168.1.1"},
-		"metadata address":      {"outgoing_rest", `host: "http://169.254.169.254"`, importer.Taken, `"url":"http://169.254.169.254","wait_throttled":true}`, ""},
+		"metadata address":      {"outgoing_rest", `host: "http://169.254.169.254"`, importer.Taken, `"url":"http://169.254.169.254"}`, ""},
 		"credential for calls":  {"outgoing_rest", `host: "https://x.example", security_name: k`, importer.Taken, `"security":"k"`, ""},
 		"no credential to give": {"outgoing_rest", `host: "https://x.example", security: w`, importer.Left, "", "w was skipped"},
 		"many retries":          {"outgoing_rest", `host: "https://x.example", max_retries: 40`, importer.Changed, `"retries":10`, "limited to 10"},

@@ -31,7 +31,7 @@ func (c *converter) general(made map[family]bool) []string {
 		out = append(out, "Outgoing REST: the default timeout is 30 s. In Zato it is 10 s or 60 s, depending on the version.")
 	}
 	if made[familyREST] {
-		out = append(out, "Outgoing REST: the server's certificate is verified unless the file sets tls_verify: false.", c.throttlingNote())
+		out = append(out, "Outgoing REST: the server's certificate is verified unless the file sets tls_verify: false.", throttlingNote)
 	}
 	if made[familyREST] && c.cfg.Code != nil {
 		out = append(out, "Outgoing REST: a circuit breaker pauses calls after repeated failures. Set breaker.failures=0 to disable it.")
@@ -66,9 +66,4 @@ func authorizationNote(passed bool) string {
 	return "Channels: services do not receive the Authorization header unless their channel has pass_authorization=true."
 }
 
-func (c *converter) throttlingNote() string {
-	if c.cfg.NoWaitThrottled {
-		return "Outgoing REST: to make calls wait after a 429 response, upgrade all members of the cluster and set wait_throttled=true."
-	}
-	return "Outgoing REST: after a 429 response, calls through a new connection wait, or fail with outgoing_throttled. Set wait_throttled=false if a service handles that status itself."
-}
+const throttlingNote = "Outgoing REST: after a 429 response, calls through a new connection wait, or fail with outgoing_throttled. Set wait_throttled=false if a service handles that status itself."

@@ -41,13 +41,6 @@ func restAttributes() []attribute {
 // rest makes an outgoing connection of type http.
 func (c *converter) rest(j *job) {
 	j.set("type", "http")
-	if c.current[j.o.typ.kind+"/"+j.as] == nil && !c.cfg.NoWaitThrottled {
-		j.set("wait_throttled", true)
-	}
-	if c.current[j.o.typ.kind+"/"+j.as] == nil && c.cfg.ExtendTimeout {
-		j.set("extend_timeout", true)
-	}
-	c.retain(j, "extend_timeout")
 	c.retain(j, "wait_throttled")
 	c.retain(j, "rate_limit")
 	j.address()

@@ -103,31 +103,15 @@ func usedDefinitions(m model.Model, all []integrations.NewDefinition) []integrat
 	}
 }
 
-// recommend adds the settings that are better than the defaults for a new connection.
+// recommend shortens the waits of a channel that polls a new local folder, because the defaults suit remote servers.
 func recommend(def integrations.NewDefinition, channel object) {
-	set := func(spec object, name string, value any) {
-		if spec != nil && spec[name] == nil {
-			spec[name] = value
-		}
+	file, _ := channel["file"].(object)
+	if file == nil || def.Kind != "outgoing" || def.Spec["type"] != "folder" || channel["connection"] != def.Name {
+		return
 	}
-	switch kind := def.Spec["type"]; {
-	case def.Kind != "outgoing":
-	case kind == nil || kind == "http":
-		set(def.Spec, "wait_throttled", true)
-	case kind == "folder" && channel["connection"] == def.Name: // the defaults suit remote servers
-		file, _ := channel["file"].(object)
-		set(file, "settle", "2s")
-		set(file, "every", "1s")
-	}
-}
-
-// ExtendTimeouts sets extend_timeout on the new connections that have this setting, unless they specify it.
-func ExtendTimeouts(defs []integrations.NewDefinition) {
-	for _, def := range defs {
-		kind, _ := def.Spec["type"].(string)
-		applies := def.Kind == "outgoing" && slices.Contains([]string{"", "http", "amqp", "mqtt", "kafka", "websocket", "tcp"}, kind)
-		if applies && def.Spec != nil && def.Spec["extend_timeout"] == nil {
-			def.Spec["extend_timeout"] = true
+	for name, value := range map[string]string{"settle": "2s", "every": "1s"} {
+		if file[name] == nil {
+			file[name] = value
 		}
 	}
 }

@@ -78,7 +78,7 @@ func startingDefinitions(name string) []integrations.NewDefinition {
 
 func fromFiles(format, pattern string) part {
 	return func(m *model.Model) {
-		m.Source.Format, m.Source.Channel = format, object{"transport": "file", "connection": m.Name + ".inbox", "file": object{"pattern": pattern, "oldest_first": true}}
+		m.Source.Format, m.Source.Channel = format, object{"transport": "file", "connection": m.Name + ".inbox", "file": object{"pattern": pattern}}
 	}
 }
 

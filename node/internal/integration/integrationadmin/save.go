@@ -73,10 +73,6 @@ func (s *integrationSave) prepare() error {
 	}
 	s.stored = stored
 	warnings := editor.Editor{Snapshot: snap, Trials: h.Trials}.CheckTables(c.Context(), &s.in.Model)
-	extended := odb.Change{Kind: "outgoing", Name: "new", Spec: []byte(`{"extend_timeout":true}`)}
-	if len(s.in.Definitions) > 0 && h.Changes.Admit(c.Context(), []odb.Change{extended}) == nil { // every member supports it
-		editor.ExtendTimeouts(s.in.Definitions)
-	}
 	if s.change, err = stored.Change(s.in, warnings); err != nil {
 		return err
 	}

@@ -35,14 +35,13 @@ func (k Checker) kindWarnings(kind, name string, spec json.RawMessage, after con
 			warnAt("/security", socketWarnings(name, spec, after)...),
 			warnAt("/connection", connectionWarnings(name, spec, after)...),
 			warnAt("/connection", modbusWarnings(name, spec, after)...),
-			warnAt("/readings/buffer", bufferWarnings(name, spec)...),
 			warnAt("/service", k.markerWarnings(name, spec, after)...),
 			placementWarnings(name, spec),
 			gmailDeleteWarnings(name, spec, after),
 			warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...),
 		)
 	case "outgoing":
-		return slices.Concat(warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...), timeoutWarnings(name, spec))
+		return warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...)
 	case odb.KindVariable:
 		return warnAt("/value", variableWarnings(name, spec)...)
 	case "security":
@@ -88,24 +87,6 @@ func Ignored(kind, name string, spec json.RawMessage) (all []api.FieldWarning) {
 		all = append(all, api.FieldWarning{Kind: kind, Name: name, Pointer: f.Pointer, Message: fmt.Sprintf("%s %s: %s", kind, name, f.Message)})
 	}
 	return all
-}
-
-// bufferWarnings reports a channel whose readings wait only in memory or at an MQTT broker.
-func bufferWarnings(name string, spec json.RawMessage) []string {
-	var channel struct {
-		Transport string
-		Readings  struct{ Buffer string }
-	}
-	if json.Unmarshal(spec, &channel) != nil || cmp.Or(channel.Readings.Buffer, "memory") != "memory" {
-		return nil
-	}
-	if channel.Transport == "mqtt" {
-		return []string{unbufferedMQTT(name)}
-	}
-	if p, _ := protocol.Find(channel.Transport); !p.Readings {
-		return nil
-	}
-	return []string{"channel " + name + ": its readings wait in memory, so a crash or a long outage loses them; set readings.buffer=disk"}
 }
 
 // placementWarnings reports settings of nodes and topic.partitions that do not have their apparent effect.
@@ -192,7 +173,7 @@ func Stored(snap *odb.Snapshot) []string {
 	if snap == nil {
 		return nil
 	}
-	return slices.Concat(storedJobsAndConnections(snap), storedMQTTChannels(snap))
+	return storedJobsAndConnections(snap)
 }
 
 // storedJobsAndConnections summarizes a long list.

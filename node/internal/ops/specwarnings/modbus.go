@@ -26,8 +26,6 @@ func modbusWarnings(name string, spec json.RawMessage, after configuration) []st
 	switch m := outgoing.Modbus; {
 	case m.Serial.Node != "" && !slices.Contains([]string{"", "all", "one", m.Serial.Node}, channel.Nodes):
 		warning = fmt.Sprintf("belongs to node %s, so the channel will be down; set nodes=%[1]s", m.Serial.Node)
-	case m.Framing == "rtu" && m.Serial.Node == "":
-		warning = "has no modbus.serial.node; set it in a cluster, because nodes that share an RTU line can receive each other's responses"
 	case m.Framing != "rtu" && m.ResponseTimeout == nil && channel.Modbus.Unit != 0:
 		warning = "has no modbus.response_timeout, so a silent unit blocks the others for the whole timeout; set it to about 1s"
 	default:

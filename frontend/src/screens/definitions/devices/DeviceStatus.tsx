@@ -8,7 +8,7 @@ import { useDefinitions, useKinds, useNodes, useProblems } from '../../../api/qu
 import { may } from '../../../api/role'
 import type { ChannelSummary, Cluster, Definition } from '../../../api/types'
 import { useObjectFindings } from '../../../shared/activity/findings'
-import { bufferPath, canBuffer } from '../../../shared/connections/mqttBuffer'
+import { isOnDisk } from '../../../shared/connections/mqttBuffer'
 import { causeOf } from '../../../shared/health/describe'
 import { ObjectHealth } from '../../../shared/health/HealthMark'
 import { href } from '../../../shared/router/router'
@@ -20,7 +20,7 @@ import { plainSpec } from '../../../shared/values/binding'
 import { number, span, t } from '../../../text'
 import { AddressSpace } from './AddressSpace'
 import { namedNode, textAt } from './points'
-import { hasField, withProposed } from './proposed'
+import { hasField } from './proposed'
 import { valueText } from './valueText'
 
 interface Props {
@@ -38,7 +38,7 @@ export function DeviceConnection({ cluster, definition }: Props) {
   const actions = kind && (
     <>
       {transport === 'opcua' && hasField(kind, 'readings') && may(cluster, 'operator') && <Button variant="default" onClick={() => setBrowsing(true)}>{t('devices.browse')}</Button>}
-      {may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', 'channel'], { preset: JSON.stringify({ spec: withProposed(kind, { transport, connection }) }) })}>{t('devices.channels.add')}</Button>}
+      {may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', 'channel'], { preset: JSON.stringify({ spec: { transport, connection } }) })}>{t('devices.channels.add')}</Button>}
     </>
   )
   return (
@@ -51,24 +51,19 @@ export function DeviceConnection({ cluster, definition }: Props) {
 
 export const DeviceChannel = ({ cluster, definition }: Props) => <Panel title={t('devices.readings')}><Channels cluster={cluster} channels={[definition]} /></Panel>
 
-/** The buffer of an MQTT channel, or the risk of having none. */
+/** The buffer of an MQTT channel, if it has one. */
 export function BrokerChannel({ cluster, definition }: Props): ReactNode {
-  const kind = useKinds(cluster.id).data?.find((one) => one.name === 'channel')
   const spec = plainSpec(definition)
   const failed = useNodes(cluster.id).data?.find((one) => one.name === getAt(spec, ['nodes']) && one.state === 'down')
+  if (!isOnDisk(spec)) return null
   const form = href(['c', cluster.id, 'd', 'channel', definition.name], { tab: 'form' })
-  if (getAt(spec, bufferPath) === 'disk') {
-    const change = may(cluster, 'developer') && <Button variant="default" component="a" href={form}>{t('mqtt.node.change')}</Button>
-    return (
-      <>
-        {failed && <div className="box warn small row"><span className="grow">{t('mqtt.node.down', { node: failed.name })}</span>{change}</div>}
-        <DeviceChannel cluster={cluster} definition={definition} />
-      </>
-    )
-  }
-  if (!canBuffer(kind, spec)) return null
-  const setUp = may(cluster, 'developer') && <Button variant="default" component="a" href={form}>{t('mqtt.buffer.setUp')}</Button>
-  return <div className="box warn small row"><span className="grow">{t('mqtt.buffer.risk')}</span>{setUp}</div>
+  const change = may(cluster, 'developer') && <Button variant="default" component="a" href={form}>{t('mqtt.node.change')}</Button>
+  return (
+    <>
+      {failed && <div className="box warn small row"><span className="grow">{t('mqtt.node.down', { node: failed.name })}</span>{change}</div>}
+      <DeviceChannel cluster={cluster} definition={definition} />
+    </>
+  )
 }
 
 /** `of` is the connection whose page this is. A channel's own page already lists its findings. */
@@ -93,7 +88,7 @@ function Channels({ cluster, channels, of }: { cluster: Cluster; channels: reado
           {units && <td>{valueText(getAt(spec, ['modbus', 'unit']) || (getAt(plainSpec(of), ['modbus', 'unit']) ?? 1))}</td>}
           <td>{getAt(spec, ['enabled']) === false ? <StatusBadge tone="stopped" label={t('objects.disabled')} /> : health}</td>
           <td>{status?.nodes.filter((one) => one.state !== 'standby').map((one) => one.node).join(', ') || '–'}</td>
-          <td>{textAt(spec, 'readings', 'buffer') === 'disk' ? t('devices.buffer.disk') : <span className="warn-text">{t('devices.buffer.memory')}</span>}</td>
+          <td>{isOnDisk(spec) ? t('devices.buffer.disk') : <span className="warn-text">{t('devices.buffer.memory')}</span>}</td>
           <td>{waiting(status)}</td>
           <td className="whole">{status?.last_message ? <Ago at={status.last_message} /> : '–'}</td>
         </tr>

@@ -3,11 +3,9 @@ import { Button, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import * as api from '../../../api/operations'
-import { useKinds } from '../../../api/queries'
 import { confirmed } from '../../../api/role'
 import type { Cluster } from '../../../api/types'
 import { privateNetwork } from '../../../shared/connections/network'
-import { recommended } from '../../../shared/connections/recommended'
 import { useForm } from '../../../shared/form/context'
 import { fetchStarter } from '../../../shared/packages/starter'
 import { Confirm } from '../../../shared/ui/Confirm'
@@ -42,14 +40,13 @@ export function Forward({ cluster }: { cluster: Cluster }) {
 function ForwardDialog({ cluster, onClose }: { cluster: Cluster; onClose: () => void }) {
   const { change } = useForm()
   const queries = useQueryClient()
-  const settings = recommended(useKinds(cluster.id).data)
   const [name, setName] = useState('readings')
   const [url, setUrl] = useState('')
   const [typedAllow, setAllow] = useState<string>()
   const allow = typedAllow ?? privateNetwork(url)
   const service = `${name}.forward`
   const create = useMutation({
-    mutationFn: () => createForwarder(cluster, name, { type: 'http', url, ...settings, allow: allow.match(/[^\s,]+/g) ?? undefined }),
+    mutationFn: () => createForwarder(cluster, name, { type: 'http', url, allow: allow.match(/[^\s,]+/g) ?? undefined }),
     onSuccess: () => {
       change(['service'], service)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })

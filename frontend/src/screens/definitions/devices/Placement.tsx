@@ -1,6 +1,7 @@
 // Chooses the node that reaches a device, and its serial port.
 import { problemOf } from '../../../api/http'
 import * as api from '../../../api/operations'
+import { getAt } from '../../../api/pointer'
 import { useNodes } from '../../../api/queries'
 import type { Cluster } from '../../../api/types'
 import { useForm } from '../../../shared/form/context'
@@ -30,7 +31,15 @@ export function PollingNode({ cluster }: { cluster: Cluster }) {
 }
 
 export function SerialNode({ cluster }: { cluster: Cluster }) {
-  return <Suggestions at={['modbus', 'serial', 'node']} values={useNodeNames(cluster)} />
+  const { spec } = useForm()
+  const at = ['modbus', 'serial', 'node']
+  const names = useNodeNames(cluster)
+  return (
+    <>
+      <Suggestions at={at} values={names} />
+      {names.length > 1 && getAt(spec, at) === undefined && <p className="warn-text small">{t('devices.line.needsNode')}</p>}
+    </>
+  )
 }
 
 export function SerialPorts({ cluster }: { cluster: Cluster }) {

@@ -4,7 +4,7 @@ import { type ReactNode, useState } from 'react'
 import { getAt, type Path, pointerOf, setAt } from '../../../api/pointer'
 import type { Cluster, Kind } from '../../../api/types'
 import { BufferProposal } from '../../../shared/connections/BufferProposal'
-import { canBuffer, withMqttFields } from '../../../shared/connections/mqttBuffer'
+import { withMqttFields } from '../../../shared/connections/mqttBuffer'
 import type { FormContext } from '../../../shared/form/context'
 import { hasFault } from '../../../shared/form/layout'
 import type { Field } from '../../../shared/form/model'
@@ -46,20 +46,20 @@ export function useDeviceForm(cluster: Cluster, kind: Kind, isNew: boolean, { fi
   const selector = kind.name === 'channel' ? 'transport' : 'type'
   const change = (path: Path, value: unknown) => {
     form.change(path, value)
-    if (isNew && path[0] === selector && (isDevice(value) || canBuffer(kind, { [selector]: value }))) form.change([], withProposed(kind, setAt(form.spec, path, value)))
+    if (isNew && path[0] === selector && isDevice(value)) form.change([], withProposed(kind, setAt(form.spec, path, value)))
     if (path.join() === 'modbus,serial,device') setSerial(true) // so that clearing the port does not hide its field
   }
   const shown = { fields, form: { ...form, change } }
   const type = getAt(form.spec, [selector])
-  if (kind.name === 'channel' && type === 'mqtt') return mqttForm(cluster, kind, shown)
+  if (kind.name === 'channel' && type === 'mqtt') return mqttForm(cluster, shown)
   if (!isDevice(type)) return shown
   if (kind.name === 'channel') return channelForm(cluster, shown, type, asText, setAsText)
   if (type === 'modbus') return modbusForm(cluster, shown, serial, setSerial)
   return { fields, form: { ...shown.form, inputs: { '/opcua/certificate': followedBy(<ClientCertificate cluster={cluster} />) } } }
 }
 
-function mqttForm(cluster: Cluster, kind: Kind, { fields, form }: Shown): Shown {
-  const proposal = canBuffer(kind, form.spec) && <BufferProposal cluster={cluster.id} spec={form.spec} onChange={form.readOnly ? undefined : (spec) => form.change([], spec)} />
+function mqttForm(cluster: Cluster, { fields, form }: Shown): Shown {
+  const proposal = <BufferProposal cluster={cluster.id} spec={form.spec} onChange={form.readOnly ? undefined : (spec) => form.change([], spec)} />
   return { fields: adapted(withMqttFields(fields, form.spec, ['values']), { '/nodes': { advanced: false } }), form: { ...form, after: { ...form.after, '/readings/buffer': proposal } } }
 }
 

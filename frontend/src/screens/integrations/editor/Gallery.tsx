@@ -4,7 +4,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { ChevronRight, Plus, Search } from 'lucide-react'
 import { Fragment, useState } from 'react'
 import * as api from '../../../api/operations'
-import { allDefinitions, useKinds } from '../../../api/queries'
+import { allDefinitions } from '../../../api/queries'
 import type { Cluster, IntegrationStarter } from '../../../api/types'
 import { href } from '../../../shared/router/router'
 import { Confirm } from '../../../shared/ui/Confirm'
@@ -12,7 +12,6 @@ import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../../shared/ui/states'
 import { t } from '../../../text'
 import { optionText } from './context'
-import { withSourceBuffer } from './defaults'
 import { type Draft, freeName, newDraft } from './draft'
 import { groupJobs } from './jobs'
 import { entriesOf } from './parts'
@@ -74,7 +73,6 @@ const useUsedNames = (cluster: string) =>
 function NameDialog({ cluster, job, onStart, onClose }: { cluster: string; job: string; onStart: (draft: Draft) => void; onClose: () => void }) {
   const queries = useQueryClient()
   const used = useUsedNames(cluster)
-  const kinds = useKinds(cluster).data ?? []
   const isUsed = (one: string) => used.data?.names.has(one) ?? false
   const [typed, setTyped] = useState<string>()
   const name = typed ?? freeName(job === 'blank' ? 'integration' : job, isUsed)
@@ -85,7 +83,7 @@ function NameDialog({ cluster, job, onStart, onClose }: { cluster: string; job: 
       const starter = items.find((one) => one.id === job)
       // A connection that remains from a deleted integration of this name is selected as an existing one.
       const added = starter?.definitions.filter((one) => !used.data?.definitions.some((other) => other.kind === one.kind && other.name === one.name)) ?? []
-      if (starter) onStart(withSourceBuffer(newDraft(starter.model, added), kinds))
+      if (starter) onStart(newDraft(starter.model, added))
     },
   })
   return (

@@ -7,7 +7,6 @@ import { t } from '../../../text'
 import { withDefinition } from './Connection'
 import { useEditing, useError } from './context'
 import { charsets, Check, Choice, Count, datePatterns, KindSelect, More, Text } from './controls'
-import { withSourceBuffer } from './defaults'
 import { type Draft, put } from './draft'
 import { isDownload, withFolderSetting } from './files'
 import { sourceKind } from './parts'
@@ -33,7 +32,7 @@ export function SourceSettings() {
     const acceptsFormat = source.format === 'json' || !['topic', 'sql', 'modbus', 'opcua'].includes(next)
     const isSimilar = acceptsFormat && !!channel && !!start.channel && !!source.fields?.length
     const retained = isSimilar ? reading : { fields: source.fields, zone: source.zone, ...(job && start.job && { job }) }
-    const changed = withSourceBuffer(put({ ...now, ...(!isSimilar && { sample: undefined, analysis: undefined }) }, ['model', 'source'], { ...start, ...retained }), kinds)
+    const changed = put({ ...now, ...(!isSimilar && { sample: undefined, analysis: undefined }) }, ['model', 'source'], { ...start, ...retained })
     const needed = starter?.definitions.find((one) => one.kind === 'security' || one.name === start.channel?.['connection'])
     return needed ? withDefinition(changed, existing, ['source', 'channel', ...(needed.kind === 'security' ? ['security', 0] : ['connection'])], needed) : changed
   })

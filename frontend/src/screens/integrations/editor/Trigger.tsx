@@ -4,7 +4,7 @@ import { useLayoutEffect, useMemo } from 'react'
 import { setAt } from '../../../api/pointer'
 import type { Kind } from '../../../api/types'
 import { BufferProposal } from '../../../shared/connections/BufferProposal'
-import { canBuffer, withMqttFields } from '../../../shared/connections/mqttBuffer'
+import { withMqttFields } from '../../../shared/connections/mqttBuffer'
 import { shownPointers } from '../../../shared/form/check'
 import { type FormContext, FormParts } from '../../../shared/form/context'
 import { Fields } from '../../../shared/form/Fields'
@@ -120,7 +120,7 @@ export function ChannelSettings({ kind, transport }: { kind: Kind; transport: st
         <Connection at={[...at, 'connection']} types={isFile ? fileTypes : [transport]} offer={isFile ? folder?.definitions[0] : undefined} />
       )}
       <SchemaFields kind={kind} basic />
-      {canBuffer(kind, channel) && <BufferProposal cluster={cluster.id} spec={channel} onChange={(spec) => set(at, spec)} />}
+      {transport === 'mqtt' && <BufferProposal cluster={cluster.id} spec={channel} onChange={(spec) => set(at, spec)} />}
       {isFile && <Subfolders />}
       {isFile && <p className="small quiet">{t('builder.inbox.help')}</p>}
       {transport === 'http' && (

@@ -1,6 +1,5 @@
 // The settings of a new integration that follow other settings until the user changes them.
-import type { IntegrationMail, IntegrationModel, IntegrationOutput, Kind } from '../../../api/types'
-import { withMqttBuffer } from '../../../shared/connections/mqttBuffer'
+import type { IntegrationMail, IntegrationModel, IntegrationOutput } from '../../../api/types'
 import { type Draft, freeName, put } from './draft'
 import { pathLabel } from './paths'
 
@@ -47,10 +46,6 @@ function withCompleteReport(draft: Draft): Draft {
   if (isReport && !on_invalid) return put<Draft>({ ...draft, failProposed: true }, ['model', 'on_invalid'], 'fail')
   return !isReport && draft.failProposed && on_invalid === 'fail' ? put<Draft>({ ...draft, failProposed: false }, ['model', 'on_invalid'], undefined) : draft
 }
-
-/** Gives a new MQTT source the disk buffer. */
-export const withSourceBuffer = (draft: Draft, kinds: readonly Kind[]): Draft =>
-  put(draft, ['model', 'source', 'channel'], withMqttBuffer(kinds.find((one) => one.name === 'channel'), draft.model.source.channel))
 
 export function withDefaults(draft: Draft): Draft {
   if (draft.opened) return draft

@@ -10,13 +10,10 @@ import (
 // presets has, for each kind and field that the app presets, a spec that uses the field.
 var presets = map[string]map[string]string{
 	"outgoing": {
-		"extend_timeout": `{"extend_timeout":true}`,
-		"wait_throttled": `{"wait_throttled":true}`, "modbus.response_timeout": `{"type":"modbus","modbus":{"response_timeout":"1s"}}`,
+		"modbus.response_timeout": `{"type":"modbus","modbus":{"response_timeout":"1s"}}`,
 	},
 	"channel": {
-		"readings.buffer": `{"transport":"modbus","readings":{"buffer":"disk"}}`,
-		"mqtt.readings":   `{"transport":"mqtt","readings":{"buffer":"disk"}}`,
-		"mcp":             `{"body":"mcp"}`,
+		"mcp": `{"body":"mcp"}`,
 	},
 }
 

@@ -6,7 +6,7 @@ source:
     description: Loads stock lists from CSV files into the table stock.
     transport: file
     connection: demo.inbox
-    file: {pattern: "*.csv", settle: 1s, every: 2s, oldest_first: true}
+    file: {pattern: "*.csv", settle: 1s, every: 2s}
   format: csv
   decimal: point
   fields:
