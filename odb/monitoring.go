@@ -32,8 +32,8 @@ type MessageRules struct {
 	Size       Size     `json:"size" title:"Max disk space" help:"Disk space for messages on each node. The oldest messages are deleted first." default:"256MiB" class:"site"`
 	Content    string   `json:"content" title:"Content" help:"Which message content is stored, encrypted at rest. failed: the input of failed messages, so that they can be resent; all: the input and output of every stored message; none: no content." enum:"failed,all,none" default:"failed" class:"site"`
 	MaxContent Size     `json:"max_content" title:"Max content size" help:"Larger content is not stored at all, so stored content is never truncated." default:"64KiB" class:"site"`
-	Redact     []string `json:"redact" title:"Redact" help:"Names of fields whose values are never stored. They match at any depth, ignoring case." example:"password" class:"site"`
-	ReadRole   string   `json:"read_role" title:"Minimum role" help:"The lowest role that may read message content. Every access is recorded in the audit log." enum:"support,operator,developer,admin" default:"operator" class:"site"`
+	Redact     []string `json:"redact" title:"Redact" help:"Names of fields whose values are never stored. They match at any depth, ignoring case. A job run's payload is redacted when it is shown." example:"password" class:"site"`
+	ReadRole   string   `json:"read_role" title:"Minimum role" help:"The lowest role that may read message content. Every access is recorded in the audit log. Only an administrator can change this setting." enum:"support,operator,developer,admin" default:"operator" class:"site"`
 }
 
 // ChannelMessages say what is special about the messages of one channel.

@@ -64,7 +64,7 @@ func TestGoAPI(t *testing.T) {
 			}
 		}
 		for _, change := range incompatibleChanges(t, current, baseline, flatten(packages)) {
-			if !isDeliberateRemoval(change) {
+			if !isDeliberate(change) {
 				t.Errorf("incompatible with %s: %s", release, change)
 			}
 		}

@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/todo"
 	"signalbox.internal/odb"
 )
 
@@ -244,7 +245,13 @@ func checkDefinitions(t *testing.T, n *nodetest.Node, release string) {
 		}
 		return errors.Join(differences...)
 	})
+	if expected[signedChannel] != nil {
+		awaitTodo(t, n, todo.KindSetting, "keep.hook")
+	}
 }
+
+// signedChannel has a webhook signature, so the migration pins its parameters.
+const signedChannel = "channel/keep.hook"
 
 // expectedDefinitions returns the released export with the changes that today's node makes to it.
 func expectedDefinitions(t *testing.T, n *nodetest.Node, release string) map[string]object {
@@ -255,7 +262,9 @@ func expectedDefinitions(t *testing.T, n *nodetest.Node, release string) map[str
 		changes[partnerKey] = object{"url": n.Partner}
 		changes[generatorKey] = object{"url": n.Partner}
 	}
+	changes[signedChannel] = object{"params": "merge"}
 	for key, spec := range specs {
+		delete(spec, "hl7_exact")
 		mergeInto(spec, changes[key])
 	}
 	return specs

@@ -14,10 +14,13 @@ var deliberateRemovals = []string{
 	"odb/timetable.CronWarning", // an ambiguous schedule is rejected
 }
 
-// isDeliberateRemoval reports whether a result of [incompatibleChanges] is one of [deliberateRemovals].
-func isDeliberateRemoval(change string) bool {
+// optionalConfirm is the field whose type was changed on purpose, because its zero value repeated steps.
+const optionalConfirm = "node/api.WorkflowAction.Confirm: changed from bool to *bool"
+
+// isDeliberate reports whether a result of [incompatibleChanges] is [optionalConfirm] or one of [deliberateRemovals].
+func isDeliberate(change string) bool {
 	name, removed := strings.CutSuffix(change, ": removed")
-	return removed && slices.Contains(deliberateRemovals, name)
+	return removed && slices.Contains(deliberateRemovals, name) || change == optionalConfirm
 }
 
 // requiredWithReleasedValues returns the fields that only a new value of another field makes optional, as body=mcp

@@ -34,17 +34,20 @@ export default async function variables(kit) {
 
 async function warnings({ step, at, page, field, button, dialog, box, api, look }) {
   await step('the review shows a warning before Save, and the form shows it at its field', async () => {
-    const warning = /does not encrypt a variable/
-    await at('/new/variable')
-    await page.locator('#name').fill('v_token')
-    await field('/value').fill('secret:abc')
+    const warning = /is in the past/
+    await at('/new/job')
+    await page.getByLabel('Name', { exact: true }).first().fill('v_past')
+    await field('/service').fill('signalbox.echo')
+    await page.getByRole('combobox', { name: 'Schedule' }).click()
+    await page.getByRole('option', { name: 'Once at' }).click()
+    await field('/at').fill('2001-01-01 00:00')
     await button('Review and save').click()
-    await dialog.getByRole('listitem').filter({ hasText: warning }).getByText('Value:', { exact: true }).waitFor()
+    await dialog.getByRole('listitem').filter({ hasText: warning }).getByText('Once at:', { exact: true }).waitFor()
     assert.equal(await dialog.getByText('Validation passed').count(), 0)
-    assert.equal((await api('definitions/variable/v_token')).status, 404)
+    assert.equal((await api('definitions/job/v_past')).status, 404)
     await look('review-warning')
     await button('Back to the form').click()
-    await box('/value').getByText(warning).waitFor()
+    await box('/at').getByText(warning).waitFor()
     await look('field-warning')
     await button('Cancel').click()
   })

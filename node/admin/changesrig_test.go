@@ -22,6 +22,7 @@ import (
 	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -90,6 +91,7 @@ func changeWriter(cfg parts) *changeset.Writer {
 		Origins:  cfg.Origins,
 		Events:   cfg.Events,
 		Admit:    admit,
+		Adoption: &adoption.Manager{Store: cfg.Store, Cursors: cfg.Credentials, Running: cfg.Env.Running},
 		Changed:  cfg.Changed,
 		Problems: cfg.box.problemList,
 		Code: deployment.Planner{

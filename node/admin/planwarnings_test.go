@@ -18,7 +18,6 @@ func TestPlanHasTheWarningsOfTheSave(t *testing.T) {
 	create(t, c, "variable", "recipient", `{"value":"ops@example.com"}`)
 	create(t, c, "variable", "past", `{"value":"2001-01-01 00:00"}`)
 	for name, d := range map[string]struct{ kind, spec, pointer string }{
-		"prefix":         {"variable", `{"value":"secret:abc"}`, "/value"},
 		"no-sender":      {"notifier", `{"type":"mail","connection":"mail","to":[{"var":"recipient"}]}`, "/from"},
 		"bound-time":     {"job", `{"service":"demo.echo","at":{"var":"past"}}`, "/at"},
 		"no-certificate": {"balancer", `{"https_only":true}`, "/https_only"},

@@ -182,9 +182,9 @@ func TestProviderDifferences(t *testing.T) {
 	if asked.Get("max_age") != "60" || asked.Get("acr_values") != "mfa" {
 		t.Errorf("the request is %v, want max_age and acr_values", asked)
 	}
-	plan := must2(m.as(t, odb.Admin).Plan(t.Context(), client.PlanRequest{Documents: documents(m.yaml(byMail + `, params: {acr_values: mfa, max_age: "60"}`))}))(t)
-	if len(plan.Warnings) != 2 {
-		t.Errorf("the warnings are %q, want one for each unenforced claim", plan.Warnings)
+	_, err = m.as(t, odb.Admin).Plan(t.Context(), client.PlanRequest{Documents: documents(m.yaml(byMail + `, params: {acr_values: mfa, max_age: "60"}`))})
+	if got := fmt.Sprint(err); !strings.Contains(got, "set required_claims.acr") || !strings.Contains(got, "set max_age") {
+		t.Errorf("the plan returned %s, want a rejection of each unenforced claim", got)
 	}
 }
 

@@ -214,6 +214,7 @@ spec: {type: modbus, host: 127.0.0.1, port: 1, modbus: {framing: rtu}, ping_ever
 	n.Apply(listener("router", address, "") + devices)
 	rejects(listener("store", `":`+port+`"`, ""), "channel router already listens on "+address)
 	rejects("kind: job\nname: weekdays\nspec: {service: signalbox.echo, cron: '0 0 10 ? * 2-6'}", "MON-FRI")
+	rejects("kind: variable\nname: token\nspec: {value: 'secret:abc'}", "does not encrypt a variable")
 	n.Apply(listener("store", address, ", enabled: false"))
 	rejects(listener("store", address, ""), "channel router already listens")
 	n.Apply(listener("router", address, ", enabled: false") + listener("store", address, ""))

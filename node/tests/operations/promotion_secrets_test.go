@@ -117,7 +117,6 @@ func TestSecretNeedsAGrant(t *testing.T) {
 	resent := kittest.Must(n.API.Resend(ctx, api.Resend{IDs: []string{failed.ID}, Version: "then"}))(t)
 	wantWarning(t, []string{fmt.Sprint(resent)}, "not granted to the package shop")
 
-	wantWarning(t, kittest.Must(n.API.Apply(ctx, plain(request(`{kind: variable, name: v, spec: {value: "secret:abc"}}`))))(t).Warnings, "does not encrypt")
 }
 
 func TestSecretGrantNeedsAnAdminOrANewValue(t *testing.T) {

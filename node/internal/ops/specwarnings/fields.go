@@ -42,14 +42,12 @@ func (k Checker) kindWarnings(kind, name string, spec json.RawMessage, after con
 		)
 	case "outgoing":
 		return warnAt("/soap/wsdl", wsdlWarnings(kind, name, spec)...)
-	case odb.KindVariable:
-		return warnAt("/value", variableWarnings(name, spec)...)
 	case "security":
 		return warnAt("/type", signatureWarnings(name, spec, after)...)
 	case "backup":
 		return warnAt("/connection", backupWarnings(name, spec, after)...)
 	case "identity":
-		return slices.Concat(warnAt("/connection", identityWarnings(name, spec, after)...), unenforcedClaimWarnings(name, spec))
+		return warnAt("/connection", identityWarnings(name, spec, after)...)
 	case "notifier":
 		return slices.Concat(mailNotifierWarnings(name, spec, after), warnAt("/rules", ruleFilterWarnings(name, spec, after)...))
 	case "balancer":
@@ -198,23 +196,4 @@ func identityWarnings(name string, spec json.RawMessage, after configuration) []
 	}
 	return []string{fmt.Sprintf("identity %s: the connection %s has type %s, so every sign-in will fail; use a connection of type ldap",
 		name, provider.Connection, cmp.Or(outgoing.Type, "http"))}
-}
-
-// unenforcedClaimWarnings reports what an identity provider's definition relies on without checking it.
-func unenforcedClaimWarnings(name string, spec json.RawMessage) (all []api.FieldWarning) {
-	var p struct {
-		Params   map[string]string
-		Required map[string]string `json:"required_claims"`
-		MaxAge   any               `json:"max_age"`
-	}
-	if json.Unmarshal(spec, &p) != nil {
-		return nil
-	}
-	if p.Params["acr_values"] != "" && p.Required["acr"] == "" {
-		all = append(all, warnAt("/required_claims", "identity "+name+": params.acr_values is only a request; set required_claims.acr to enforce it")...)
-	}
-	if p.Params["max_age"] != "" && p.MaxAge == nil {
-		all = append(all, warnAt("/max_age", "identity "+name+": params.max_age is only a request; set max_age to enforce it")...)
-	}
-	return all
 }

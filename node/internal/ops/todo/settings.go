@@ -25,7 +25,7 @@ func (l *listing) addSettings(ctx context.Context) error {
 			Reason:  s.Code,
 			Detail:  s.Reason,
 			Setting: &todowire.TodoSetting{Kind: s.Definition.Kind, Field: s.Field, Pinned: s.Pinned, Adoptable: s.Safe != "", Other: s.Other},
-		}, s.Definition.ID)
+		}, s.Definition.ID+s.Field)
 	}
 	return err
 }

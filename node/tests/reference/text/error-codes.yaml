@@ -607,6 +607,10 @@
       meaning: 'In the `errors` of an invalid definition: in a cluster, an MQTT channel must set `nodes` or `readings.buffer`.'
     - code: shared_line
       meaning: 'In the `errors` of an invalid definition: in a cluster, a Modbus RTU connection must set `modbus.serial.node`.'
+    - code: secret_in_variable
+      meaning: 'In the `errors` of an invalid definition: the prefix `secret:` does not encrypt a variable. Use a [secret](../guides/secrets.md).'
+    - code: unenforced_claim
+      meaning: 'In the `errors` of an invalid definition: `params` requests `acr_values` or `max_age`, but nothing enforces it. Set `required_claims.acr` or `max_age`.'
     - code: inapplicable
       meaning: 'In the `errors` of an invalid definition: the field does not apply, given the other fields. Remove it.'
     - code: key_mismatch
