@@ -245,13 +245,13 @@ func checkDefinitions(t *testing.T, n *nodetest.Node, release string) {
 		}
 		return errors.Join(differences...)
 	})
-	if expected[signedChannel] != nil {
-		awaitTodo(t, n, todo.KindSetting, "keep.hook")
+	if expected[anyAudience] != nil {
+		awaitTodo(t, n, todo.KindSetting, "keep-jwt")
 	}
 }
 
-// signedChannel has a webhook signature, so the migration pins its parameters.
-const signedChannel = "channel/keep.hook"
+// anyAudience is a jwt without an audience, which the migration pins.
+const anyAudience = "security/keep-jwt"
 
 // expectedDefinitions returns the released export with the changes that today's node makes to it.
 func expectedDefinitions(t *testing.T, n *nodetest.Node, release string) map[string]object {
@@ -262,7 +262,7 @@ func expectedDefinitions(t *testing.T, n *nodetest.Node, release string) map[str
 		changes[partnerKey] = object{"url": n.Partner}
 		changes[generatorKey] = object{"url": n.Partner}
 	}
-	changes[signedChannel] = object{"params": "merge"}
+	changes[anyAudience] = object{"audience": []any{odb.AnyAudience}}
 	for key, spec := range specs {
 		delete(spec, "hl7_exact")
 		mergeInto(spec, changes[key])

@@ -21,8 +21,8 @@ import (
 	"signalbox.internal/node/internal/ops/promotion"
 	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
-	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/storage/adoption"
+	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

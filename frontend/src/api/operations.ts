@@ -1009,7 +1009,7 @@ export const listRejectedRecords = /* @__PURE__ */ operation<{
 /** List the automatic certificates with their state, expiry and next renewal. */
 export const listRenewals = /* @__PURE__ */ operation<Record<string, never>, List<Renewal>>('GET', '/certificates/renewals')
 
-/** List job runs and their outcomes, newest first. */
+/** List job runs and their outcomes, newest first. Payloads and outputs require messages.read_role, and reading them is audited. */
 export const listRuns = /* @__PURE__ */ operation<{
   /** filter by job */
   job?: string
@@ -1592,7 +1592,7 @@ export const showRehearsal = /* @__PURE__ */ operation<{
   id: string
 }, Rehearsal>('GET', '/rehearsals/{id}')
 
-/** Get a job run, including the end of the service's response. */
+/** Get a job run. Its payload and the end of the service's response require messages.read_role, and reading them is audited. */
 export const showRun = /* @__PURE__ */ operation<{
   id: string
 }, Run>('GET', '/runs/{id}')

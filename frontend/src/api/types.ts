@@ -2300,6 +2300,7 @@ export interface Run {
   by?: string;
   /** ID of the preceding run */
   after?: string;
+  /** replaces the job's payload. Like output, it requires messages.read_role, and only GET /runs and GET /runs/{id} return it */
   payload?: unknown;
   /** why the payload or the output is omitted: role (below messages.read_role) or settings (messages.content or messages.redact) */
   withheld?: string;
@@ -2992,8 +2993,10 @@ export interface Span {
   name: string;
   /** operation on a connection, such as sql.query */
   operation?: string;
-  /** what the operation addressed, such as a method and path, SQL text without values, or a file name */
+  /** what the operation addressed, such as a method and path, SQL text without values, or a file name. A role below messages.read_role gets the template of an HTTP path, and no file name, topic or OPC UA node */
   target?: string;
+  /** the target of an HTTP request without the values of its path parameters */
+  template?: string;
   /** result of the operation, such as an HTTP status or a number of rows */
   result?: string;
   version?: string;

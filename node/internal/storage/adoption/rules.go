@@ -35,11 +35,14 @@ type rule struct {
 	isBrokenBy        func(spec json.RawMessage) bool
 }
 
-// The codes of the rules that other code refers to.
+// The codes of the rules.
 const (
-	codeBufferChoice = "buffer_choice"
-	codeWeekdays     = "ambiguous_weekdays"
-	codeAddressInUse = "address_in_use"
+	codeBufferChoice     = "buffer_choice"
+	codeWeekdays         = "ambiguous_weekdays"
+	codeAddressInUse     = "address_in_use"
+	codeSharedLine       = "shared_line"
+	codeSecretInVariable = "secret_in_variable"
+	codeUnenforcedClaim  = "unenforced_claim"
 )
 
 var rules = []rule{
@@ -52,28 +55,28 @@ var rules = []rule{
 		},
 	},
 	{
-		code: "shared_line", kind: "outgoing", field: "modbus.serial.node", inClusters: true,
+		code: codeSharedLine, kind: "outgoing", field: "modbus.serial.node", inClusters: true,
 		reason: "in a cluster, nodes that share an RTU line can receive each other's responses; set modbus.serial.node to the node that uses it",
 		isBrokenBy: func(spec json.RawMessage) bool {
 			return text(spec, "modbus.framing") == "rtu" && text(spec, "modbus.serial.node") == ""
 		},
 	},
 	{
-		code: "secret_in_variable", kind: odb.KindVariable, field: "value",
+		code: codeSecretInVariable, kind: odb.KindVariable, field: "value",
 		reason: `the prefix "secret:" does not encrypt a variable, and every role could read it; use a definition of the kind secret`,
 		isBrokenBy: func(spec json.RawMessage) bool {
 			return strings.Contains(gjson.GetBytes(spec, "value").Raw, `"secret:`)
 		},
 	},
 	{
-		code: "unenforced_claim", kind: "identity", field: "required_claims.acr",
+		code: codeUnenforcedClaim, kind: "identity", field: "required_claims.acr",
 		reason: "params.acr_values is only a request, which a user can remove; set required_claims.acr to enforce it",
 		isBrokenBy: func(spec json.RawMessage) bool {
 			return text(spec, "params.acr_values") != "" && text(spec, "required_claims.acr") == ""
 		},
 	},
 	{
-		code: "unenforced_claim", kind: "identity", field: "max_age",
+		code: codeUnenforcedClaim, kind: "identity", field: "max_age",
 		reason:     "params.max_age is only a request, which a user can remove; set max_age to enforce it",
 		isBrokenBy: func(spec json.RawMessage) bool { return text(spec, "params.max_age") != "" && omits(spec, "max_age") },
 	},
