@@ -90,7 +90,7 @@ func (t *Ticket) await(ctx context.Context, name string) {
 	computed := !slices.Contains(t.usage.named, name)
 	for l := t.m.limiter(name); l != nil && ctx.Err() == nil; l = t.m.limiter(name) {
 		switch {
-		case l.hold.sync(ctx) == 0 || t.expired():
+		case l.hold.check() == 0 || t.expired():
 			if l.admit(ctx, t) {
 				t.admitted = append(t.admitted, l)
 				return
@@ -120,7 +120,7 @@ func (l *limiter) admit(ctx context.Context, t *Ticket) bool {
 			done()
 		}
 	}()
-	for ctx.Err() == nil && t.m.limiter(l.name) == l && (l.hold.sync(ctx) == 0 || t.expired()) {
+	for ctx.Err() == nil && t.m.limiter(l.name) == l && (l.hold.check() == 0 || t.expired()) {
 		wait := l.hold.ramp(opAdmit)
 		if wait == 0 && l.rate != nil {
 			if wait = l.rate.take(ctx, opAdmit, 0); wait > 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"signalbox.internal/odb/backoff"
@@ -13,7 +14,7 @@ const (
 	minHold    = 100 * time.Millisecond
 	maxHold    = 24 * time.Hour
 	maxBackoff = 5 * time.Minute
-	syncEvery  = 100 * time.Millisecond // how old a node's view of a hold can be when it sends
+	syncEvery  = 100 * time.Millisecond // how often a node with traffic reads the holds
 	pollEvery  = time.Second            // how soon a waiter notices that a hold was ended or a limit changed
 
 	rampGap = 100 * time.Millisecond // between requests when a hold ends; it halves every second
@@ -49,7 +50,8 @@ type hold struct {
 	key     string
 	enabled bool
 
-	syncing  sync.Mutex // held during a call to Redis
+	used     atomic.Bool // since the last sync
+	syncing  sync.Mutex  // held during a call to Redis
 	syncedAt time.Time
 
 	mu                  sync.Mutex
@@ -73,6 +75,24 @@ func (h *hold) isIdle() bool {
 	return wanted == 0 && h.remaining() == 0
 }
 
+// check returns the remaining time as far as this node knows. It performs no I/O, so Redis cannot delay a request.
+func (h *hold) check() time.Duration {
+	h.requestSync()
+	return h.remaining()
+}
+
+// requestSync lets [Manager.Run] exchange the hold with Redis soon.
+func (h *hold) requestSync() {
+	if !h.enabled {
+		return
+	}
+	h.used.Store(true)
+	select {
+	case h.m.syncWanted <- struct{}{}:
+	default:
+	}
+}
+
 // sync publishes local changes, reads those of other nodes, and returns the remaining time.
 func (h *hold) sync(ctx context.Context) time.Duration {
 	if h.enabled {
@@ -88,6 +108,7 @@ func (h *hold) exchange(ctx context.Context) {
 	if wanted == 0 && time.Since(h.syncedAt) < syncEvery {
 		return
 	}
+	h.used.Store(false)
 	left, ok := h.m.eval(ctx, holdScript, h.key, wanted, h.remaining().Milliseconds())
 	h.syncedAt = time.Now()
 	if left > 0 {

@@ -24,7 +24,8 @@ func (m *Manager) RunJob(ctx context.Context, c *service.Call, invoke func(conte
 	}
 	err = invoke(t.Bind(ctx, c))
 	o := t.Close(ctx)
-	if held := m.HeldFor(o.Connection); held > 0 { // the retry can run on another node
+	if l := m.limiter(o.Connection); l != nil && l.hold.remaining() > 0 { // the retry can run on another node
+		held := l.hold.sync(ctx)
 		m.eval(ctx, holdScript, jobKey(c.Job, o.Connection), (held + time.Hour).Milliseconds(), 0)
 	}
 	return o.Final, err
@@ -36,9 +37,12 @@ func (t *Ticket) admitJob(ctx context.Context, c *service.Call) error {
 	if deadline, ok := ctx.Deadline(); ok {
 		j.latestTurn = time.Now().Add(time.Until(deadline) / 3)
 	}
-	held := t.m.anyHold(ctx)
+	held := c.Job.Attempt > 1 && t.m.anyHold(ctx) // the hold that has rejected it can be too recent for this node to know
 	for name, l := range t.m.active.Load().limiters {
-		if held || !l.hold.isIdle() {
+		if held {
+			l.hold.sync(ctx)
+		}
+		if l.hold.remaining() > 0 {
 			if err := j.awaitHold(ctx, name); err != nil {
 				return err
 			}
@@ -67,7 +71,7 @@ func (j *jobAdmission) awaitHold(ctx context.Context, name string) error {
 		if p.limiter = j.m.limiter(name); p.limiter == nil {
 			return nil
 		}
-		left := p.hold.sync(ctx)
+		left := p.hold.check()
 		tooLong := left > p.patience(ctx)
 		switch {
 		case left == 0, tooLong && !j.repeats, !j.jobUses(ctx, j.job, name):
@@ -125,24 +129,4 @@ func (t *Ticket) jobUses(ctx context.Context, job *service.Job, name string) boo
 	}
 	left, _ := t.m.eval(ctx, holdScript, jobKey(job, name), 0, 0)
 	return left > 0
-}
-
-// Run exchanges holds and reserved slots with Redis until ctx ends, so that a node without traffic knows them too.
-func (m *Manager) Run(ctx context.Context) {
-	for m.cfg.Redis != nil && backoff.Sleep(ctx, 2*pollEvery) {
-		m.refresh(ctx)
-	}
-}
-
-func (m *Manager) refresh(ctx context.Context) {
-	limiters := m.active.Load().limiters
-	held := len(limiters) > 0 && m.anyHold(ctx)
-	for _, l := range limiters {
-		if held || !l.hold.isIdle() {
-			l.hold.sync(ctx)
-		}
-		if l.rate != nil {
-			l.rate.take(ctx, opSync, 0)
-		}
-	}
 }

@@ -95,7 +95,7 @@ func (p *pacer) Wait(ctx context.Context) *service.Error {
 				return p.reject(codeRateLimited, wait, "the rate limit allows no request before the call's deadline; raise rate_limit, its burst or the timeout")
 			}
 		}
-		if p.duringHold = p.hold.sync(ctx) > 0; !p.duringHold || p.ignoresHold() {
+		if p.duringHold = p.hold.check() > 0; !p.duringHold || p.ignoresHold() {
 			p.sentAt = time.Now()
 			p.ticket.note(p.name, nil)
 			return nil
@@ -129,7 +129,7 @@ func (p *pacer) waitForSpareSlot(ctx context.Context) (wait time.Duration, ok bo
 // waitForHold waits for the end of a hold and for a turn in the ramp-up. It returns false if that takes too long.
 func (p *pacer) waitForHold(ctx context.Context) bool {
 	for !p.ignoresHold() {
-		if p.hold.sync(ctx) > 0 {
+		if p.hold.check() > 0 {
 			if !p.sleepWhileHeld(ctx, p.ticket, func(left time.Duration) bool { return p.mayWait(ctx, left) }) {
 				return false
 			}
@@ -148,7 +148,7 @@ func (l *limiter) sleepWhileHeld(ctx context.Context, t *Ticket, mayWait func(le
 	if t != nil && t.message.Held != nil && mayWait(l.hold.remaining()) {
 		defer t.message.Held(l.name)()
 	}
-	for left := l.hold.remaining(); left > 0 && !t.expired(); left = l.hold.sync(ctx) {
+	for left := l.hold.remaining(); left > 0 && !t.expired(); left = l.hold.check() {
 		if !mayWait(left) || !backoff.Sleep(ctx, min(left, pollEvery)) {
 			return false
 		}
@@ -157,9 +157,9 @@ func (l *limiter) sleepWhileHeld(ctx context.Context, t *Ticket, mayWait func(le
 }
 
 // Throttled implements [connector.Pacer].
-func (p *pacer) Throttled(ctx context.Context, retryAfter time.Duration, final bool) *service.Error {
+func (p *pacer) Throttled(_ context.Context, retryAfter time.Duration, final bool) *service.Error {
 	p.hold.extend(retryAfter)
-	p.hold.sync(ctx)
+	p.hold.requestSync()
 	if final || p.ignoresHold() {
 		return p.throttledError()
 	}
@@ -167,9 +167,9 @@ func (p *pacer) Throttled(ctx context.Context, retryAfter time.Duration, final b
 }
 
 // Accepted implements [connector.Pacer].
-func (p *pacer) Accepted(ctx context.Context) {
+func (p *pacer) Accepted(context.Context) {
 	if p.hold.accept(p.sentAt, p.duringHold); p.duringHold {
-		p.hold.sync(ctx)
+		p.hold.requestSync()
 	}
 }
 

@@ -3,6 +3,7 @@ package throttle
 import (
 	"context"
 	"log/slog"
+	"sync"
 	"testing"
 	"time"
 
@@ -145,9 +146,71 @@ func TestUnthrottledConnectionsShareOneRequest(t *testing.T) {
 	m.active.Store(&table{limiters: limiters, usages: map[consumer]*usage{}})
 	m.refresh(t.Context())
 	_, err := m.RunJob(t.Context(), &service.Call{Job: &service.Job{Name: "j", Attempt: 1}}, func(context.Context) error { return nil })
-	if err != nil || redis.requests != 2 {
-		t.Errorf("got %d requests, %v; want one for the refresh and one for the job", redis.requests, err)
+	if err != nil || redis.requests != 1 {
+		t.Errorf("got %d requests, %v; want one for the refresh and none for the job", redis.requests, err)
 	}
+}
+
+// withConnection returns a manager with the connection crm, which has a hold and no rate limit.
+func withConnection(redis Redis) *Manager {
+	m := oneOfThree(redis)
+	l := &limiter{name: "crm", hold: hold{m: m, key: "h", enabled: true}, turn: make(chan struct{}, 1)}
+	m.active.Store(&table{limiters: map[string]*limiter{"crm": l}, usages: map[consumer]*usage{}})
+	return m
+}
+
+// frozenRedis never responds.
+type frozenRedis struct{}
+
+func (frozenRedis) Eval(ctx context.Context, _, _ string, _ ...any) (any, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func TestFrozenRedisDelaysNoRequest(t *testing.T) {
+	testkit.Bubble(t, func(t *testing.T) {
+		m := withConnection(frozenRedis{})
+		ctx, cancel := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		defer running.Wait()
+		defer cancel()
+		running.Go(func() { m.Run(ctx) })
+		tick := time.NewTicker(250 * time.Millisecond)
+		for range 80 {
+			due := <-tick.C
+			ticket := m.Admit(ctx, Message{RejectedBy: "crm"})
+			p := &pacer{limiter: m.limiter("crm"), ticket: ticket}
+			if err := p.Wait(ctx); err != nil {
+				t.Fatal(err)
+			}
+			p.Accepted(ctx)
+			ticket.Close(ctx)
+			if _, err := m.RunJob(ctx, &service.Call{Job: &service.Job{Name: "j", Attempt: 1}}, func(context.Context) error { return nil }); err != nil {
+				t.Fatal(err)
+			}
+			if waited := time.Since(due); waited > 0 {
+				t.Fatalf("the request waited %s", waited)
+			}
+		}
+	})
+}
+
+func TestHoldReachesTheRequestsOfAnotherNode(t *testing.T) {
+	redis := startRedis(t)
+	a, b := withConnection(redis), withConnection(redis)
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() { a.Run(t.Context()) })
+	running.Go(func() { b.Run(t.Context()) })
+	if err := (&pacer{limiter: a.limiter("crm")}).Throttled(t.Context(), maxHold, false); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "the other node rejects requests", func() bool {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		err := (&pacer{limiter: b.limiter("crm")}).Wait(ctx)
+		return err != nil && err.Code == CodeThrottled
+	})
 }
 
 func TestLimitsOutlastRedis(t *testing.T) {

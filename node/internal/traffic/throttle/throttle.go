@@ -42,6 +42,7 @@ type Manager struct {
 	active      atomic.Pointer[table]
 	tickets     sync.Map // *Ticket by root call
 	redisFailed atomic.Pointer[time.Time]
+	syncWanted  chan struct{} // wakes [Manager.Run]
 }
 
 // table is the state for one revision of the configuration.
@@ -67,7 +68,7 @@ type limiter struct {
 
 // New returns a manager without limiters.
 func New(cfg Config) *Manager {
-	m := &Manager{cfg: cfg}
+	m := &Manager{cfg: cfg, syncWanted: make(chan struct{}, 1)}
 	m.active.Store(&table{})
 	return m
 }
