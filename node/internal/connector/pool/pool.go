@@ -63,8 +63,7 @@ func (p *Pool[C]) Do(caller context.Context, request Request[C]) error {
 
 // Transfer is [Pool.Do] for a request that reports its progress, which restarts the timeout.
 func (p *Pool[C]) Transfer(caller context.Context, request func(C, *progress.Timeout) (clean bool, err error)) error {
-	connecting, cancel := context.WithTimeout(caller, p.timeout) // a dialer divides it among a host's addresses
-	defer cancel()
+	connectBy := time.Now().Add(p.timeout)
 	ctx, timeout := progress.Start(caller, p.timeout, context.DeadlineExceeded)
 	defer timeout.Stop()
 	select {
@@ -76,7 +75,11 @@ func (p *Pool[C]) Transfer(caller context.Context, request func(C, *progress.Tim
 		}
 		return connector.Unavailable(p.name, false, fmt.Errorf("all %d connections were busy for %s; raise max_open", cap(p.slots), p.timeout)).Err
 	}
-	conn, err := p.acquire(connecting)
+	var err error
+	conn, found := p.takeIdle(ctx)
+	if !found {
+		conn, err = p.connectUntil(caller, connectBy)
+	}
 	sent := err == nil
 	if sent {
 		err = p.run(ctx, conn, func(conn C) (bool, error) { return request(conn, timeout) })
@@ -112,13 +115,13 @@ func (p *Pool[C]) run(ctx context.Context, conn C, request Request[C]) (err erro
 	return err
 }
 
-func (p *Pool[C]) acquire(ctx context.Context) (C, error) {
+func (p *Pool[C]) takeIdle(ctx context.Context) (conn C, found bool) {
 	for {
 		p.mu.Lock()
 		last := len(p.idle) - 1
 		if last < 0 {
 			p.mu.Unlock()
-			return p.connect(ctx)
+			return conn, false
 		}
 		i := p.idle[last]
 		p.idle = slices.Delete(p.idle, last, last+1)
@@ -126,10 +129,17 @@ func (p *Pool[C]) acquire(ctx context.Context) (C, error) {
 		stop, unused := context.AfterFunc(ctx, i.conn.Close), time.Since(i.since)
 		usable := unused < maxIdle && i.conn.Reusable(unused)
 		if stop() && usable {
-			return i.conn, nil
+			return i.conn, true
 		}
 		i.conn.Close()
 	}
+}
+
+// connectUntil sets a deadline, which a dialer divides among a host's addresses.
+func (p *Pool[C]) connectUntil(ctx context.Context, deadline time.Time) (C, error) {
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	return p.connect(ctx)
 }
 
 // Test runs a request on a new connection, so that it also tests the login and never waits for
