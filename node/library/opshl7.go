@@ -14,7 +14,7 @@ func hl7Ops(now func() time.Time) map[string]work {
 	return map[string]work{
 		"hl7.parse": hl7Parse, "hl7.get": hl7Get, "hl7.format": hl7Format, "hl7.set": hl7Set, "hl7.bytes": hl7Bytes,
 		"hl7.ack": func(_ context.Context, a *arguments) (any, error) {
-			m, code, text := a.hl7Message(hl7.Parse), a.textOr("code", "AA"), a.textOr("text", "")
+			m, code, text := a.hl7Message(hl7.ParseStandard), a.textOr("code", "AA"), a.textOr("text", "")
 			if err := a.done(); err != nil {
 				return nil, err
 			}
@@ -26,8 +26,8 @@ func hl7Ops(now func() time.Time) map[string]work {
 func hl7Parse(_ context.Context, a *arguments) (any, error) {
 	data, isText := a.data()
 	fallback, parse, decode := a.textOr("charset", ""), hl7.Parse, hl7.Decode
-	if a.flag("exact", false) {
-		parse, decode = hl7.ParseExact, hl7.DecodeExact
+	if !a.flag("exact", true) {
+		parse, decode = hl7.ParseStandard, hl7.DecodeStandard
 	}
 	if isText && fallback != "" {
 		a.wrong("charset", "applies only to bytes")
@@ -42,7 +42,7 @@ func hl7Parse(_ context.Context, a *arguments) (any, error) {
 }
 
 func hl7Get(_ context.Context, a *arguments) (any, error) {
-	m, path := a.hl7Message(hl7.Parse), a.text("path")
+	m, path := a.hl7Message(hl7.ParseStandard), a.text("path")
 	if err := a.done(); err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func hl7Format(_ context.Context, a *arguments) (any, error) {
 }
 
 func hl7Set(_ context.Context, a *arguments) (any, error) {
-	m, path := a.hl7Message(hl7.ParseExact), a.text("path")
+	m, path := a.hl7Message(hl7.Parse), a.text("path")
 	raw, _ := a.need("value")
 	if err := a.done(); err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func hl7Set(_ context.Context, a *arguments) (any, error) {
 }
 
 func hl7Bytes(_ context.Context, a *arguments) (any, error) {
-	m := a.hl7Message(hl7.ParseExact)
+	m := a.hl7Message(hl7.Parse)
 	if err := a.done(); err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ func readHL7(r *Rules, body []byte, m Media) (any, error) {
 	if r.framed {
 		return hl7.DecodeFrame(body, m.label())
 	}
-	message, err := hl7.DecodeExact(body, m.label())
+	message, err := hl7.Decode(body, m.label())
 	if err == nil && !bytes.HasSuffix(body, []byte{0x1a}) {
 		return message, nil
 	}
@@ -31,7 +31,7 @@ func readHL7(r *Rules, body []byte, m Media) (any, error) {
 	}
 	switch _, failure = s.Next(); {
 	case errors.Is(failure, io.EOF):
-		return only.DecodeExact()
+		return only.Decode()
 	case failure != nil:
 		return nil, failure
 	case bytes.HasPrefix(body, []byte{0x0b}):

@@ -80,8 +80,13 @@ func declaredCharset(data []byte) string {
 }
 
 // Decode parses the bytes of a message in the character set that MSH-18 declares. fallback
-// applies if it declares none or ASCII; an empty fallback means UTF-8.
+// applies if it declares none or ASCII; an empty fallback means UTF-8. It records the layout like [Parse].
 func Decode(data []byte, fallback string) (Message, error) {
+	return decode(data, fallback, &layout{})
+}
+
+// DecodeStandard is [Decode] without the layout, like [ParseStandard].
+func DecodeStandard(data []byte, fallback string) (Message, error) {
 	return decode(data, fallback, nil)
 }
 
@@ -91,12 +96,14 @@ func CharsetOf(data []byte, fallback string) string {
 	return cmp.Or(markedEncoding(data), receivedLabel(declaredCharset(data), fallback))
 }
 
-// DecodeExact is [Decode], but records the message's layout like [ParseExact].
+// DecodeExact is [Decode].
+//
+// Deprecated: Use [Decode].
 func DecodeExact(data []byte, fallback string) (Message, error) {
-	return decode(data, fallback, &layout{})
+	return Decode(data, fallback)
 }
 
-// DecodeFrame is [DecodeExact] for a message from a connection, whose line ends [Message.Encode] retains.
+// DecodeFrame is [Decode] for a message from a connection, whose line ends [Message.Encode] retains.
 func DecodeFrame(data []byte, fallback string) (Message, error) {
 	return decode(data, fallback, &layout{Framed: true})
 }

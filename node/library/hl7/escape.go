@@ -41,7 +41,7 @@ func (d delimiters) unescape(text, label string) (plain string, formatted bool, 
 		decoded, invalid := charset.UTF8(label, append([]byte{' '}, pending...))
 		pending = nil
 		if invalid != nil {
-			err = fault.New(codeCharset, "a hexadecimal escape sequence is not valid in the message's character set; check MSH-18, or parse it with exact to forward it unread")
+			err = fault.New(codeCharset, "a hexadecimal escape sequence is not valid in the message's character set; check MSH-18, or forward it unread")
 			return
 		}
 		out.WriteString(strings.TrimPrefix(string(decoded), " "))

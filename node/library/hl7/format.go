@@ -23,6 +23,11 @@ func (m Message) Format() (string, error) {
 // formatAs applies a layout, provided that the result has the same content as the standard form.
 // label is the character set of hexadecimal escape sequences.
 func (m Message) formatAs(l layout, label string) (string, error) {
+	if !slices.ContainsFunc(l.Segments, segmentLayout.mayChangeContent) {
+		if text, err := m.format(l, label); err == nil {
+			return text, nil
+		}
+	}
 	standard, err := m.format(layout{}, "")
 	if err != nil || l.Segments == nil {
 		return standard, err

@@ -30,7 +30,7 @@ func declaring(charset, rest string) string { return header + "||||||" + charset
 
 func TestGet(t *testing.T) {
 	t.Parallel()
-	m := must(hl7.Parse(admission))
+	m := must(hl7.ParseStandard(admission))
 	for path, want := range map[string]string{
 		"MSH-1": "|", "MSH-2": `^~\&`, "MSH-3": "HIS", "MSH-9.2": "A01", "PID-5": "Doe", "PID-5.2": "John", "PID-5.3": "",
 		"PID-3.4.2": "1.2.3", "PID-3[2]": "X9", "PID-3[2].4": "SSA", "PID-3[3]": "", "PID-1.1.1": "1", "PID-1.2": "", "PID-7": "",
@@ -49,7 +49,7 @@ func TestGet(t *testing.T) {
 
 func TestJSON(t *testing.T) {
 	t.Parallel()
-	text := must(json.Marshal(must(hl7.Parse(admission))))
+	text := must(json.Marshal(must(hl7.ParseStandard(admission))))
 	want := `{"PID":{"1":"1","3":{"repeat":[["4711","","",["NORTH","1.2.3","ISO"]],["X9","","","SSA"]]},"5":["Doe","John"],"7":{"escaped":"\"\""}}}`
 	if !strings.Contains(string(text), want) {
 		t.Errorf("got %s, want it to contain %s", text, want)
@@ -93,7 +93,7 @@ func TestDecode(t *testing.T) {
 		"too many fields":     {data: header + "\rNTE" + strings.Repeat("|", hl7.MaxField+1) + "a", code: "hl7.limit"},
 		"too many values":     {data: header + "\rNTE|" + strings.Repeat("^", hl7.MaxValues), code: "hl7.limit"},
 	} {
-		m, err := hl7.Decode([]byte(tc.data), tc.fallback)
+		m, err := hl7.DecodeStandard([]byte(tc.data), tc.fallback)
 		if got := must(m.Get("NTE-1")); got != tc.want || fault.Code(err) != tc.code {
 			t.Errorf("%s: got %q, %v; want %q, code %q", name, got, err, tc.want, tc.code)
 		}
@@ -134,12 +134,12 @@ func TestEncode(t *testing.T) {
 func TestAck(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 3, 1, 10, 15, 1, 0, time.UTC)
-	got := must(must(must(hl7.Parse(declaring("8859/1", "PID|1"))).Ack("AE", "no|bed", now)).Format())
+	got := must(must(must(hl7.ParseStandard(declaring("8859/1", "PID|1"))).Ack("AE", "no|bed", now)).Format())
 	want := regexp.QuoteMeta(`MSH|^~\&|LAB|SOUTH|HIS|NORTH|20260301101501+0000||ACK^A01^ACK|ID|P|2.5||||||8859/1` + "\r" + `MSA|AE|M1|no\F\bed` + "\r")
 	if !regexp.MustCompile("^" + strings.Replace(want, "ID", `\w{20}`, 1) + "$").MatchString(got) {
 		t.Errorf("got %q, want %s", got, want)
 	}
-	old := must(must(hl7.Parse(strings.Replace(header, "2.5", "2.3", 1))).Ack("AA", "", now))
+	old := must(must(hl7.ParseStandard(strings.Replace(header, "2.5", "2.3", 1))).Ack("AA", "", now))
 	if got := old.Segments[0].Fields[9]; !reflect.DeepEqual(got, []any{"ACK", "A01"}) {
 		t.Errorf("MSH-9 in version 2.3 is %v", got)
 	}
@@ -156,7 +156,7 @@ func checkStaysText(t *testing.T, text, delimiters string) {
 		{Name: "NTE", Fields: hl7.Fields{1: text, 3: hl7.Repeat{text, []any{text, []any{text, "z"}}}, 4: text}},
 	}}
 	data := must(want.Encode(""))
-	got, err := hl7.Decode(data, "")
+	got, err := hl7.DecodeStandard(data, "")
 	if err != nil || !reflect.DeepEqual(got, want) || strings.ContainsAny(string(data), "\x0b\x1c\n") {
 		t.Fatalf("%q was written as %q and read as %v, %v", text, data, got, err)
 	}
@@ -191,7 +191,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte(declaring("8859/1", "NTE|\xfc\\XFC\\~\\.sp2\\^\"\"")))
 	f.Add([]byte("MSH*:+?!#*A\nNTE*?P?"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		m, err := hl7.Decode(data, "")
+		m, err := hl7.DecodeStandard(data, "")
 		if err != nil {
 			return
 		}
@@ -201,7 +201,7 @@ func FuzzDecode(f *testing.F) {
 		if err := decoded.UnmarshalJSON(must(m.MarshalJSON())); err != nil || !reflect.DeepEqual(decoded, m) {
 			t.Fatalf("JSON changed %v to %v, %v", m, decoded, err)
 		}
-		again, err := hl7.Parse(text)
+		again, err := hl7.ParseStandard(text)
 		if fault.Code(err) == "hl7.charset" { // MSH-18 was itself escaped, or hidden by a byte order mark
 			return
 		}

@@ -40,6 +40,11 @@ type segmentLayout struct {
 
 func (s segmentLayout) isUnusual() bool { return s.Width > 0 || s.End != nil || s.Spellings != nil }
 
+// mayChangeContent is false for the usual deviations: trailing field separators, CRLF, and no final line end.
+func (s segmentLayout) mayChangeContent() bool {
+	return s.Spellings != nil || s.End != nil && *s.End != "\r\n" && *s.End != ""
+}
+
 // pack returns the layout of a message as an opaque string; "" if the standard form is exact.
 func (l layout) pack(m Message, d delimiters) string {
 	if !slices.ContainsFunc(l.Segments, segmentLayout.isUnusual) {
@@ -84,6 +89,9 @@ func (l layout) match(segments []Segment, d delimiters) []segmentLayout {
 	if matched := l.matchInOrder(segments); matched != nil {
 		return matched
 	}
+	if l.fitsByPosition(segments) {
+		return l.Segments
+	}
 	type key struct {
 		name       string
 		sum, index int
@@ -113,6 +121,28 @@ func (l layout) match(segments []Segment, d delimiters) []segmentLayout {
 		}
 	}
 	return matched
+}
+
+// fitsByPosition reports whether the segments have their recorded names, and all of one name were written alike.
+// Their order then makes no difference, which saves the checksums.
+func (l layout) fitsByPosition(segments []Segment) bool {
+	if len(segments) != len(l.Segments) {
+		return false
+	}
+	previous := map[string]segmentLayout{}
+	for i, s := range l.Segments {
+		other, repeated := previous[s.Name]
+		if s.Name != segments[i].Name || repeated && !s.isLike(other) {
+			return false
+		}
+		previous[s.Name] = s
+	}
+	return true
+}
+
+func (s segmentLayout) isLike(other segmentLayout) bool {
+	sameEnd := s.End == other.End || s.End != nil && other.End != nil && *s.End == *other.End
+	return sameEnd && s.Width == other.Width && s.Spellings == nil && other.Spellings == nil
 }
 
 // matchInOrder pairs segments that were changed in place, whose new checksums could equal those of others. It returns

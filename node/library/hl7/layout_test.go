@@ -50,10 +50,33 @@ func TestOnlyTheChangedFieldChanges(t *testing.T) {
 func TestLayoutIsOptional(t *testing.T) {
 	t.Parallel()
 	const text = header + "\rNTE|\\X41\\\nb||\r"
-	for _, m := range []hl7.Message{must(hl7.Parse(text)), must(hl7.Decode([]byte(text), "latin1"))} {
+	for _, m := range []hl7.Message{must(hl7.ParseStandard(text)), must(hl7.DecodeStandard([]byte(text), "latin1"))} {
 		if got := string(must(m.MarshalJSON())); strings.Contains(got, "layout") || must(m.Format()) != header+"\rNTE|A\\.br\\b\r" {
 			t.Errorf("got %s and %q, want the standard form", got, must(m.Format()))
 		}
+	}
+}
+
+func TestParsedTextIsForwardedUnchanged(t *testing.T) {
+	t.Parallel()
+	const text = header + "\rNTE|a\\X0D0A\\b||\r"
+	for _, m := range []hl7.Message{must(hl7.Parse(text)), must(hl7.Decode([]byte(text), ""))} {
+		if sent := string(must(m.Encode(""))); sent != text {
+			t.Errorf("got %q, want %q", sent, text)
+		}
+	}
+}
+
+// Many senders pad their segments, so such a layout must not multiply the cost of a relay.
+func TestPaddingIsCheap(t *testing.T) {
+	text := header + "\r\n" + strings.Repeat("OBX|1|NM|K^Potassium^L||4|mmol/L|3-5|N|||F|||\r\n", 20)
+	cost := func(m hl7.Message) float64 { return testing.AllocsPerRun(10, func() { must(m.Bytes()) }) }
+	padded, standard := must(hl7.Parse(text)), must(hl7.ParseStandard(text))
+	if got := string(must(padded.Bytes())); got != text {
+		t.Errorf("got %q, want %q", got, text)
+	}
+	if got, limit := cost(padded), 2*cost(standard); got > limit {
+		t.Errorf("got %.0f allocations, want at most %.0f", got, limit)
 	}
 }
 
@@ -97,7 +120,7 @@ func TestConversions(t *testing.T) {
 	t.Parallel()
 	const file = "\ufeff" + header + "|\r\nNTE|ü|"
 	for _, data := range [][]byte{[]byte(file), must(charset.Encode("utf-16le", []byte(file)))} {
-		m := must(hl7.DecodeExact(data, ""))
+		m := must(hl7.Decode(data, ""))
 		if got := string(must(m.Encode("latin1"))); got != header+"|\rNTE|\xfc|\r" || !slices.Equal(must(m.Bytes()), data) {
 			t.Errorf("a text file is sent as %q and stored as %q", got, must(m.Bytes()))
 		}
@@ -130,7 +153,7 @@ func FuzzForward(f *testing.F) {
 	f.Fuzz(func(t *testing.T, rest string) {
 		for _, declared := range []string{"", "ASCII", "8859/1", "BIG-5"} {
 			data := header + "||||||" + declared + "|" + rest
-			if _, err := hl7.DecodeExact([]byte(data), ""); err != nil {
+			if _, err := hl7.Decode([]byte(data), ""); err != nil {
 				continue
 			}
 			if got, err := received(data, "").Encode(""); string(got) != data {

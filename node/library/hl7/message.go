@@ -27,7 +27,7 @@ const (
 
 // Message is one message. In JSON it is {"segments": [{"PID": {"5": ["Doe", "John"]}}, …]}.
 //
-// [ParseExact] and [DecodeExact] record how it was written, so what is not changed is written the
+// [Parse] and [Decode] record how it was written, so what is not changed is written the
 // same way again. In JSON, that is the opaque member "layout". Message{Segments: m.Segments} is
 // written in the standard form.
 type Message struct {

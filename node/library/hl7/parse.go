@@ -13,12 +13,18 @@ import (
 const blank = " \t\r\n"
 
 // Parse parses a message that is already text. Segments end with CR or CRLF, or with LF if the
-// header does or a standard or Z segment follows.
-func Parse(text string) (Message, error) { return parseText(text, nil) }
+// header does or a standard or Z segment follows. It records the message's layout. A text with a
+// hexadecimal escape sequence that cannot be decoded becomes an [Escaped].
+func Parse(text string) (Message, error) { return parseText(text, &layout{}) }
 
-// ParseExact is [Parse], but records the message's layout. A text with a hexadecimal escape
-// sequence that cannot be decoded becomes an [Escaped].
-func ParseExact(text string) (Message, error) { return parseText(text, &layout{}) }
+// ParseExact is [Parse].
+//
+// Deprecated: Use [Parse].
+func ParseExact(text string) (Message, error) { return Parse(text) }
+
+// ParseStandard is [Parse] without the layout, so the message is written in the standard form. A
+// hexadecimal escape sequence that cannot be decoded is an error.
+func ParseStandard(text string) (Message, error) { return parseText(text, nil) }
 
 func parseText(text string, l *layout) (Message, error) {
 	if !utf8.ValidString(text) {

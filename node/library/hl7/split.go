@@ -41,10 +41,15 @@ type Part struct {
 }
 
 // Decode parses the message. An error does not affect the other parts.
-func (p Part) Decode() (Message, error) { return p.decode(nil) }
+func (p Part) Decode() (Message, error) { return p.decode(&layout{}) }
 
-// DecodeExact is [Part.Decode], but records the message's layout like [ParseExact].
-func (p Part) DecodeExact() (Message, error) { return p.decode(&layout{}) }
+// DecodeExact is [Part.Decode].
+//
+// Deprecated: Use [Part.Decode].
+func (p Part) DecodeExact() (Message, error) { return p.Decode() }
+
+// DecodeStandard is [Part.Decode] without the layout, like [ParseStandard].
+func (p Part) DecodeStandard() (Message, error) { return p.decode(nil) }
 
 // Text returns Data as UTF-8. What is invalid in its character set is read as Latin-1.
 func (p Part) Text() string {

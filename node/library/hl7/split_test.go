@@ -25,7 +25,7 @@ func split(r io.Reader) string {
 			reason, _, _ := strings.Cut(strings.TrimPrefix(err.Error(), "hl7.syntax: "), ",")
 			return strings.Join(append(out, reason), " ")
 		}
-		m, err := p.Decode()
+		m, err := p.DecodeStandard()
 		switch id, _ := m.Get("PID-1"); {
 		case err != nil:
 			out = append(out, fmt.Sprintf("!%d@%d", p.Number, p.Line))

@@ -11,7 +11,7 @@ import (
 func TestHL7CallHasTheExactMessage(t *testing.T) {
 	t.Parallel()
 	const text = "MSH|^~\\&|\\X41\\||"
-	parsed, _ := hl7.ParseExact(text)
+	parsed, _ := hl7.Parse(text)
 	for _, message := range []any{text, parsed} {
 		var fake sdktest.TCP
 		args, _ := json.Marshal(map[string]any{"connection": "lab", "message": message})

@@ -32,7 +32,7 @@ export const change = service({ name: "ts.change", handle(ctx, message: any) {
 export const publish = service({ name: "ts.publish", handle(ctx, message) { ctx.publish("results", message); } });
 export const strict = service({ name: "ts.strict", input: t.object({ segments: t.array(t.any()) }), handle(ctx, message) {
   const { reply } = ctx.conn.tcp("lab").hl7({ message: hl7.format(message) });
-  if ("layout" in reply || "layout" in hl7.parse("MSH|^~\\&||")) throw new Error("layout");
+  if ("layout" in reply || "layout" in hl7.parse("MSH|^~\\&||", { exact: false })) throw new Error("layout");
 } });
 export const narrow = service({ name: "ts.narrow", input: t.object({ segments: t.array(t.any()) }), handle(ctx, message: any) {
   if ("layout" in message) throw new Error("layout");

@@ -83,7 +83,7 @@ func newHL7Responder(s *source, data []byte) *hl7Responder {
 	line = line[:min(len(line), headSize)]
 	r := &hl7Responder{source: s, encoding: s.Charset}
 	var err error
-	if r.header, err = hl7.Decode(line, s.Charset); err != nil {
+	if r.header, err = hl7.DecodeStandard(line, s.Charset); err != nil {
 		if r.header, err = hl7.DecodeLatin1(line); err != nil {
 			r.header, err = hl7.DecodeLatin1(withStandardEncoding(line))
 		}
@@ -136,9 +136,9 @@ func (r *hl7Responder) prepare(result []byte) *service.Error {
 	var err error
 	switch text, isText := ordered.Text(result); {
 	case isText && strings.HasPrefix(text, "MSH"):
-		reply, err = hl7.ParseExact(strings.TrimRight(text, "\r\n") + "\r")
+		reply, err = hl7.Parse(strings.TrimRight(text, "\r\n") + "\r")
 	case bytes.HasPrefix(result, []byte("MSH")): // a response with its own media type
-		reply, err = hl7.ParseExact(strings.TrimRight(string(result), "\r\n") + "\r")
+		reply, err = hl7.Parse(strings.TrimRight(string(result), "\r\n") + "\r")
 	case gjson.GetBytes(result, "segments").IsArray():
 		err = reply.UnmarshalJSON(result)
 	default:

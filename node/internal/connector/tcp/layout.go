@@ -9,11 +9,8 @@ import (
 // restoreLayout gives a forwarded message the layout that its service's input type lacks. A layout
 // changes no value, so the service's changes remain. The control ID identifies the received message.
 func (a *hl7Args) restoreLayout(call *service.Call) {
-	if a.Message[0] != '{' || gjson.GetBytes(a.Message, "layout").Exists() {
-		return
-	}
 	layout := call.OmittedLayout(textAt(a.message, "MSH-10"))
-	if layout == "" {
+	if layout == "" || a.Message[0] != '{' || gjson.GetBytes(a.Message, "layout").Exists() {
 		return
 	}
 	whole := append([]byte(`{"layout":`+layout+","), a.Message[1:]...)

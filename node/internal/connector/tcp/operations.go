@@ -114,7 +114,7 @@ func (a *hl7Args) Read(operation string) (err error) {
 // readMessage accepts a parsed message, or its text.
 func readMessage(argument json.RawMessage) (m hl7.Message, err error) {
 	if text, isText := ordered.Text(argument); isText {
-		return hl7.ParseExact(text)
+		return hl7.Parse(text)
 	}
 	if argument == nil {
 		return m, errors.New("message is required")
@@ -234,7 +234,7 @@ func (l *link) awaitApplicationAck(ctx context.Context, c *outbound, sent, accep
 // decodeReply tolerates a wrong character set or a line break in the text of an acknowledgement, whose
 // verdict is still readable. A reply with data, such as a query result, must be valid.
 func decodeReply(data []byte, fallback string) (hl7.Message, error) {
-	m, err := hl7.Decode(data, fallback)
+	m, err := hl7.DecodeStandard(data, fallback)
 	lines := bytes.FieldsFunc(data, func(c rune) bool { return c == '\r' || c == '\n' })
 	if err == nil || len(lines) == 0 || len(lines[0]) < len("MSH|") {
 		return m, err
@@ -247,7 +247,7 @@ func decodeReply(data []byte, fallback string) (hl7.Message, error) {
 		}
 		joined = append(append(joined, separator), line...)
 	}
-	m, invalid := hl7.Decode(joined, fallback)
+	m, invalid := hl7.DecodeStandard(joined, fallback)
 	if invalid != nil {
 		m, invalid = hl7.DecodeLatin1(joined)
 	}

@@ -80,7 +80,7 @@ func (g *generator) parseHL7(t *target, at string, drop []string) {
 func (g *generator) hl7Example(t *target) *hl7.Message {
 	if g.limit(t.at+".example", len(t.Example), maxHL7Example) {
 		lines := strings.FieldsFunc(t.Example, func(c rune) bool { return c == '\r' || c == '\n' })
-		m, err := hl7.ParseExact(strings.Join(lines, "\r") + "\r")
+		m, err := hl7.Parse(strings.Join(lines, "\r") + "\r")
 		if g.check(t.at+".example", err) {
 			return &m
 		}

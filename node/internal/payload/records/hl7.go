@@ -11,9 +11,9 @@ import (
 func ReadHL7(r io.Reader, o Options) (Reader, error) {
 	s, err := hl7.NewSplitter(r, o.Charset, o.limit())
 	if o.ExactHL7 {
-		return hl7Messages{s, hl7.Part.DecodeExact}, err
+		return hl7Messages{s, hl7.Part.Decode}, err
 	}
-	return hl7Messages{s, hl7.Part.Decode}, err
+	return hl7Messages{s, hl7.Part.DecodeStandard}, err
 }
 
 // VerifyHL7 checks the trailers of a batch file. A wrong count can mean that a header is missing,

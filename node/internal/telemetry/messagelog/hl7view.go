@@ -47,7 +47,7 @@ func (v *hl7Viewer) addBytes(data []byte, charset string) bool {
 		var part hl7.Part
 		var m hl7.Message
 		if part, err = s.Next(); err == nil {
-			m, err = part.DecodeExact()
+			m, err = part.Decode()
 		}
 		v.addSegments(m)
 	}
@@ -56,7 +56,7 @@ func (v *hl7Viewer) addBytes(data []byte, charset string) bool {
 
 func (v *hl7Viewer) addJSON(content gjson.Result) bool {
 	if content.Type == gjson.String {
-		m, err := hl7.ParseExact(content.Str)
+		m, err := hl7.Parse(content.Str)
 		v.addSegments(m)
 		return err == nil
 	}

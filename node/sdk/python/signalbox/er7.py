@@ -34,16 +34,16 @@ def _narrow(message: Mapping[str, Any] | str, path: str) -> tuple[dict[str, Any]
 @lru_cache(maxsize=1)
 def _parsed(text: str) -> dict[str, Any]:
     """Parses a text only once for a loop over its segments."""
-    return hl7.parse(text)
+    return hl7.parse(text, exact=False)
 
 
 class hl7:
     """HL7 v2 messages, as dicts such as {"segments": [{"PID": {"5": ["Doe", "John"]}}]}, or as objects with the attribute `segments`."""
 
     @staticmethod
-    def parse(data: str | builtins.bytes, charset: str | None = None, *, exact: bool = False) -> dict[str, Any]:
-        """Bytes are decoded as MSH-18 declares, or else in `charset` or UTF-8. `exact` adds "layout"."""
-        return dict(run("hl7.parse", {**content(data), **given(charset=charset, exact=exact or None)}))
+    def parse(data: str | builtins.bytes, charset: str | None = None, *, exact: bool = True) -> dict[str, Any]:
+        """Bytes are decoded as MSH-18 declares, or else in `charset` or UTF-8. `exact=False` omits "layout"."""
+        return dict(run("hl7.parse", {**content(data), **given(charset=charset, exact=None if exact else False)}))
 
     @staticmethod
     def get(message: Any, path: str) -> str:
@@ -67,7 +67,7 @@ class hl7:
 
     @staticmethod
     def bytes(message: Any) -> builtins.bytes:
-        """Returns the bytes from which the message was parsed with `exact`, with the changes made since."""
+        """Returns the bytes from which the message was parsed, with the changes made since."""
         return from_base64(run("hl7.bytes", {"message": message}))
 
     @staticmethod

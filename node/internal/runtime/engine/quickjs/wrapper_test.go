@@ -140,7 +140,7 @@ var wrapped = map[string]struct{ code, want string }{
 		m.segments.push(m.segments.splice(1, 1)[0]);
 		return [...before, get(48), sdk.hl7.get(sdk.hl7.format(m), "OBX[50]-1")];
 	})()`, `["","49","48","49","1"]`},
-	"hl7.bytes":   {`sdk.hl7.bytes(sdk.hl7.parse({ base64: "TVNIfF5+XCZ8/HwK" }, { charset: "latin1", exact: true }))`, `{"base64":"TVNIfF5+XCZ8/HwK"}`},
+	"hl7.bytes":   {`sdk.hl7.bytes(sdk.hl7.parse({ base64: "TVNIfF5+XCZ8/HwK" }, { charset: "latin1" }))`, `{"base64":"TVNIfF5+XCZ8/HwK"}`},
 	"hl7.format":  {`sdk.hl7.format({ segments: [{ MSH: { 3: "a|b", 4: undefined } }] })`, `"MSH|^~\\&|a\\F\\b\r"`},
 	"hl7.ack":     {`sdk.hl7.ack({ segments: [{ MSH: { 10: "7" } }] }, { code: "AE", text: "no" }).segments[1]`, `{"MSA":{"1":"AE","2":"7","3":"no"}}`},
 	"form.format": {`sdk.form.format({ a: [1, "x"], b: true })`, `"a=1&a=x&b=true"`},

@@ -19,7 +19,7 @@ export type Hl7Segment = { [name: string]: Hl7Fields | undefined };
 /** An HL7 v2 message. */
 export interface Hl7Message {
   segments: Hl7Segment[];
-  /** Opaque: how the message was written, from a channel or from `exact`. Without it, the message is sent in the standard form. */
+  /** Opaque: how the message was written, from a channel or from `parse`. Without it, the message is sent in the standard form. */
   layout?: string;
 }
 
@@ -45,13 +45,13 @@ let cached: { text: string; message: Hl7Message } | undefined;
 /** Parses a text only once for a loop over its segments. */
 function forReading(text: Hl7Message | string, path: string): Hl7Message | string {
   if (typeof text !== "string" || text.length > maxCachedText || String(path)[3] !== "[") return text;
-  if (cached?.text !== text) cached = { text, message: host<Hl7Message>("hl7.parse", { text }) };
+  if (cached?.text !== text) cached = { text, message: host<Hl7Message>("hl7.parse", { text, exact: false }) };
   return cached.message;
 }
 
 /** HL7 v2 messages. */
 export const hl7 = {
-  /** Parses a message. Bytes are decoded as MSH-18 declares, or else in `charset` or UTF-8. `exact` adds `layout`. */
+  /** Parses a message. Bytes are decoded as MSH-18 declares, or else in `charset` or UTF-8. `exact: false` omits `layout`. */
   parse: (data: Data, options: { charset?: string; exact?: boolean } = {}): Hl7Message =>
     host<Hl7Message>("hl7.parse", { ...dataArgs(data), ...options }),
 
@@ -68,7 +68,7 @@ export const hl7 = {
     return message;
   },
 
-  /** Returns the bytes from which the message was parsed with `exact`, with the changes made since. */
+  /** Returns the bytes from which the message was parsed, with the changes made since. */
   bytes: (message: Hl7Message | string): { base64: string } => ({ base64: host<string>("hl7.bytes", { message }) }),
 
   /** Returns the message as text, with every string escaped and a CR after each segment. */

@@ -214,7 +214,7 @@ class Kit(unittest.TestCase):
             (len(lib.random.uuid() + lib.random.token(2, "hex")), 40),
             (lib.url.decode(lib.url.encode("a b")) + lib.url.parse("http://h/")["host"], "a bh"),
             (lib.hl7.get(lib.hl7.parse(b"MSH|^~\\&|\xe9", charset="latin1"), "MSH-3"), "é"),
-            (lib.hl7.bytes(lib.hl7.parse(b"MSH|^~\\&|\xe9||\n", "latin1", exact=True)), b"MSH|^~\\&|\xe9||\n"),
+            (lib.hl7.bytes(lib.hl7.parse(b"MSH|^~\\&|\xe9||\n", "latin1")), b"MSH|^~\\&|\xe9||\n"),
             (lib.hl7.bytes(lib.hl7.set("MSH|^~\\&|||\n", "MSH-4", "a")), b"MSH|^~\\&||a|\n"),
             (lib.hl7.get("MSH|^~\\&\rOBX|a\rNTE\rOBX|b", "OBX[2]-1"), "b"),
             (lib.hl7.format(lib.hl7.ack({"segments": [{"MSH": {"10": "7"}}]}, "AE", "a|b")).split("\r")[1], "MSA|AE|7|a\\F\\b"),
