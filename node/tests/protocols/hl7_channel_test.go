@@ -156,7 +156,9 @@ func TestLimits(t *testing.T) {
 		t.Errorf("the failed messages are %+v", failed)
 	}
 
-	n.Apply(channelYAML("second", address, "", "body: hl7, service: ward, async: true"))
+	occupied := kittest.Must(new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0"))(t)
+	defer occupied.Close()
+	n.Apply(channelYAML("second", occupied.Addr().String(), "", "body: hl7, service: ward, async: true"))
 	kittest.AwaitProblem(t, n, "change tcp.listen")
 }
 
