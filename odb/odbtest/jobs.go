@@ -118,7 +118,7 @@ func pausedJobs(_ *testing.T, w *world) {
 	w.refused(w.PauseJob(w.ctx(), odb.JobState{}), odb.Invalid, "/job")
 }
 
-// freedRuns makes sure that only runs go that ended long ago.
+// freedRuns makes sure that only runs go that ended long ago and do not wait for an operator.
 func freedRuns(_ *testing.T, w *world) {
 	l := w.lead()
 	long, now := time.Now().Add(-91*24*time.Hour), time.Now()
@@ -130,7 +130,10 @@ func freedRuns(_ *testing.T, w *world) {
 	runs := []odb.Run{
 		run("backfill", long, now, odb.RunDone), run("open", long, time.Time{}, odb.RunStarted), run("new", now, now, odb.RunDone),
 	}
-	for i := range 600 {
+	undecided, own, restored := run("undecided", long, long, odb.RunUnknown), run("own", long, long, odb.RunUnknown), run("restored", long, long, odb.RunUnknown)
+	undecided.Attempt, own.Own, restored.Attempt = 1, true, 0
+	runs = append(runs, undecided, own, restored, run("dismissed", long, long, odb.RunDismissed))
+	for i := range 597 {
 		runs = append(runs, run("old", long.Add(-time.Duration(i)*time.Second), long, odb.RunFailed))
 	}
 	w.wrote(l, odb.RunSet{New: append(runs, run("skipped", long, time.Time{}, odb.RunSkipped))})
@@ -139,15 +142,15 @@ func freedRuns(_ *testing.T, w *world) {
 	if err != nil {
 		w.Fatal(err)
 	}
-	if s := planned.Stored[3]; s.What != "runs" || s.Kept != 604 || s.Spare != 601 || s.Bytes == 0 {
+	if s := planned.Stored[3]; s.What != "runs" || s.Kept != 605 || s.Spare != 601 || s.Bytes == 0 {
 		w.Errorf("before: %+v", s)
 	}
 	done, err := w.Free(w.ctx(), keep, 0)
-	if s := done.Stored[3]; err != nil || s.Kept != 3 || s.Spare != 601 || done.Removed() != "601 runs" {
+	if s := done.Stored[3]; err != nil || s.Kept != 4 || s.Spare != 601 || done.Removed() != "601 runs" {
 		w.Errorf("after: %+v, %v", s, err)
 	}
 	for _, r := range w.listed(odb.RunQuery{}) {
-		if r.Job == "old" || r.Job == "skipped" {
+		if r.Job != "backfill" && r.Job != "open" && r.Job != "new" && r.Job != "undecided" {
 			w.Errorf("the run of %s is left", r.Job)
 		}
 	}

@@ -21,7 +21,7 @@ var messageCommandSet = messageCommands()
 // formatOf returns the format version that introduced the named command.
 func formatOf(name string) int {
 	switch {
-	case name == publishDigestsCommand:
+	case name == publishDigestsCommand, name == freeDecidedCommand:
 		return 8
 	case name == changeWorkflowsCommand, name == pruneWorkflowsCommand, name == pauseWorkflowsCommand:
 		return 7

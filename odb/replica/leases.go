@@ -99,6 +99,10 @@ func (s *Store) loadLeases(ctx context.Context, inst *instance, readIndex point)
 	return nil
 }
 
+// freeDecidedCommand is the request and the command that also delete job runs. Format 8 introduced it, because
+// the command "free" would delete the runs that wait for an operator.
+const freeDecidedCommand = "free storage and decided runs"
+
 // serveFreeStorage commits the command that deletes data past its retention period. The command retains
 // the leases that are currently held.
 func (s *Store) serveFreeStorage(ctx context.Context, inst *instance, r request) (outcome, error) {
@@ -124,6 +128,10 @@ func (s *Store) serveFreeStorage(ctx context.Context, inst *instance, r request)
 		}
 	}
 	inst.leases.stale = true // the command removes long-unused locks
+	if r.Name == freeDecidedCommand {
+		return s.propose(ctx, inst, r.ID, freeDecidedCommand, encode(a))
+	}
+	a.Keep.RunDays = 0 // an older caller sets it
 	return s.propose(ctx, inst, r.ID, "free", encode(a))
 }
 

@@ -101,6 +101,9 @@ func allCommands() map[string]commandFunc {
 		"free": commandWithResult(func(ctx context.Context, db *sqldb.DB, a freeing) (odb.Storage, error) {
 			return db.FreeBut(ctx, a.Keep, a.Running, a.Held)
 		}),
+		freeDecidedCommand: commandWithResult(func(ctx context.Context, db *sqldb.DB, a freeing) (odb.Storage, error) {
+			return db.FreeDecided(ctx, a.Keep, a.Running, a.Held)
+		}),
 		"append audit": commandWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.AuditEntry]) (list[odb.AuditEntry], error) {
 			all, err := db.AppendAudit(ctx, a.All)
 			return list[odb.AuditEntry]{all}, err

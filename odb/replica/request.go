@@ -131,7 +131,7 @@ func handlerFor(name string) leaderHandler {
 		}
 	case "take lease", "renew lease", "release lease", "read lease", "write runs", "give up runs":
 		return (*Store).serveLease
-	case "free storage":
+	case "free storage", freeDecidedCommand:
 		return (*Store).serveFreeStorage
 	case "report node":
 		return (*Store).serveMemberReport

@@ -238,7 +238,11 @@ func (s *Store) Free(ctx context.Context, retention odb.Retention, oldestActiveR
 	if err := s.renewLostOncesAsCaller(ctx); err != nil {
 		return odb.Storage{}, err
 	}
-	out, err := submit[odb.Storage](ctx, s, "free storage", "", freeing{Keep: retention, Running: oldestActiveRevision})
+	name := "free storage"
+	if retention.RunDays > 0 {
+		name = freeDecidedCommand
+	}
+	out, err := submit[odb.Storage](ctx, s, name, "", freeing{Keep: retention, Running: oldestActiveRevision})
 	if err != nil {
 		return out, err
 	}

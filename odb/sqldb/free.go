@@ -20,6 +20,10 @@ const (
 // where a log begins is moved by one of them, and what is before it is removed by
 // any, also after one that died.
 func (db *DB) Free(ctx context.Context, keep odb.Retention, running int64) (odb.Storage, error) {
+	return db.free(ctx, keep, running, decidedRuns)
+}
+
+func (db *DB) free(ctx context.Context, keep odb.Retention, running int64, expiry runExpiry) (odb.Storage, error) {
 	const op = "free storage"
 	if err := keep.Validate(); err != nil {
 		return odb.Storage{}, err
@@ -27,13 +31,13 @@ func (db *DB) Free(ctx context.Context, keep odb.Retention, running int64) (odb.
 	var s spare
 	var out odb.Storage
 	err := db.look(ctx, op, db.where, func(t *tx) (err error) {
-		s, out, err = t.spare(keep, running)
+		s, out, err = t.spare(keep, running, expiry)
 		return err
 	})
 	if err != nil {
 		return out, err
 	}
-	if err := errors.Join(db.freeHistory(ctx, s), db.freeAudit(ctx, s), db.freeRuns(ctx, s.toRuns), db.freeLocks(ctx), db.freeOnces(ctx)); err != nil {
+	if err := errors.Join(db.freeHistory(ctx, s), db.freeAudit(ctx, s), db.freeRuns(ctx, s.toRuns, expiry), db.freeLocks(ctx), db.freeOnces(ctx)); err != nil {
 		return out, err
 	}
 	if err := db.freePackages(ctx, keep, &out.Stored[0]); err != nil {
@@ -188,11 +192,11 @@ func (db *DB) freeAudit(ctx context.Context, s spare) error {
 
 // freeRuns removes runs that ended before a time. Those planned long ago may have been
 // made up for since.
-func (db *DB) freeRuns(ctx context.Context, before int64) error {
+func (db *DB) freeRuns(ctx context.Context, before int64, expiry runExpiry) error {
 	for left := before != 0; left; {
 		err := db.change(ctx, "free runs", "", func(t *tx) error {
 			var ids []string
-			err := t.each(oldRuns, []any{before, before, freeRows}, func(rows *sql.Rows) error {
+			err := t.each(oldRuns, []any{before, before, int(expiry), freeRows}, func(rows *sql.Rows) error {
 				var id string
 				err := rows.Scan(&id)
 				ids = append(ids, id)

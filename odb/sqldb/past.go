@@ -52,7 +52,7 @@ type spare struct {
 }
 
 // spare works out what a retention lets go, and what is kept.
-func (t *tx) spare(keep odb.Retention, running int64) (s spare, out odb.Storage, err error) {
+func (t *tx) spare(keep odb.Retention, running int64, expiry runExpiry) (s spare, out odb.Storage, err error) {
 	var now int64
 	if err := t.one(dumpMoment, nil, &s.revision, &now); err != nil {
 		return s, out, err
@@ -70,7 +70,7 @@ func (t *tx) spare(keep odb.Retention, running int64) (s spare, out odb.Storage,
 	if err != nil {
 		return s, out, err
 	}
-	runs, err := t.spareRuns(&s, keep, now)
+	runs, err := t.spareRuns(&s, keep, now, expiry)
 	if err != nil {
 		return s, out, err
 	}
@@ -209,7 +209,7 @@ func (t *tx) sparePackages(s *spare, keep odb.Retention) (odb.Stored, error) {
 	return out, err
 }
 
-func (t *tx) spareRuns(s *spare, keep odb.Retention, now int64) (odb.Stored, error) {
+func (t *tx) spareRuns(s *spare, keep odb.Retention, now int64, expiry runExpiry) (odb.Stored, error) {
 	out := odb.Stored{What: "runs"}
 	var output, payload *int64
 	if err := t.one(runCost, nil, &output, &payload, &out.Kept); err != nil {
@@ -220,14 +220,14 @@ func (t *tx) spareRuns(s *spare, keep odb.Retention, now int64) (odb.Stored, err
 		return out, nil
 	}
 	s.toRuns = now - int64(keep.RunDays)*(24*time.Hour).Microseconds()
-	return out, t.one(countOldRuns, []any{s.toRuns, s.toRuns}, &out.Spare)
+	return out, t.one(countOldRuns, []any{s.toRuns, s.toRuns, int(expiry)}, &out.Spare)
 }
 
 // Storage tells what is kept and what [DB.Free] would remove.
 func (db *DB) Storage(ctx context.Context, keep odb.Retention, running int64) (odb.Storage, error) {
 	var out odb.Storage
 	err := db.look(ctx, "read storage usage", db.where, func(t *tx) (err error) {
-		if _, out, err = t.spare(keep, running); err != nil || replayOf(ctx) != nil {
+		if _, out, err = t.spare(keep, running, decidedRuns); err != nil || replayOf(ctx) != nil {
 			return err
 		}
 		return t.durable(func(t *durableTx) (err error) {

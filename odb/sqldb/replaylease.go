@@ -49,15 +49,24 @@ func (db *DB) DropLease(ctx context.Context, l odb.Lease) error {
 	return db.ReleaseLease(ctx, l)
 }
 
-// FreeBut is [DB.Free] in an [Operation]: it knows that these leases are held, though their
+// FreeDecided is [DB.Free] in an [Operation]: it knows that these leases are held, though their
 // rows look old.
+func (db *DB) FreeDecided(ctx context.Context, keep odb.Retention, running int64, held []KeptLease) (odb.Storage, error) {
+	return db.freeBut(ctx, keep, running, held, decidedRuns)
+}
+
+// FreeBut is [DB.FreeDecided], but also deletes undecided runs, as every release does for the first command format.
 func (db *DB) FreeBut(ctx context.Context, keep odb.Retention, running int64, held []KeptLease) (odb.Storage, error) {
+	return db.freeBut(ctx, keep, running, held, allRuns)
+}
+
+func (db *DB) freeBut(ctx context.Context, keep odb.Retention, running int64, held []KeptLease, expiry runExpiry) (odb.Storage, error) {
 	for _, k := range held {
 		if err := db.KeepLease(ctx, k); err != nil && odb.KindOf(err) != odb.Conflict {
 			return odb.Storage{}, err
 		}
 	}
-	out, err := db.Free(ctx, keep, running)
+	out, err := db.free(ctx, keep, running, expiry)
 	if err != nil {
 		return out, err
 	}

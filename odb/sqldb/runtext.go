@@ -35,7 +35,17 @@ func replaceText() string {
 	return ` ON DUPLICATE KEY UPDATE ` + strings.Join(sets, ", ")
 }
 
-const endedBefore = ` WHERE planned_us < ? AND finished_us < ? AND state NOT IN ('planned', 'claimed', 'started')`
+// endedBefore selects expired runs. The last condition is the opposite of [odb.Run.Undecided]; a [runExpiry] is bound to it.
+const endedBefore = ` WHERE planned_us < ? AND finished_us < ? AND state NOT IN ('planned', 'claimed', 'started')
+		AND (1 = ? OR state <> 'unknown' OR attempt = 0 OR own = 1)`
+
+// runExpiry says which finished runs expire.
+type runExpiry int
+
+const (
+	decidedRuns runExpiry = 0 // those that do not wait for an operator
+	allRuns     runExpiry = 1
+)
 
 // The order of a list of runs, from the one after a planned instant and an id.
 const (

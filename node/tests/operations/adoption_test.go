@@ -137,6 +137,7 @@ func TestFormerDefaultsAcrossAnUpgrade(t *testing.T) {
 			return nil
 		})
 	}
+	kittest.Must(first.API.FreeStorage(ctx))(t) // with a command that the old replicas can apply
 	nodetest.Eventually(t, func() error {
 		report, err := first.API.CheckODB(ctx)
 		equal := func(f odb.Finding) bool { return f.Message == "all 3 replicas are equal" }

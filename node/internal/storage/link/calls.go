@@ -338,9 +338,15 @@ func (l *Link) Storage(ctx context.Context, keep odb.Retention, running int64) (
 	return ask(l, "look at storage", serving, func(s odb.Store) (odb.Storage, error) { return s.Storage(ctx, keep, running) })
 }
 
-// Free implements odb.Store.
+// Free implements odb.Store. It deletes no job runs while AdmitRunExpiry fails.
 func (l *Link) Free(ctx context.Context, keep odb.Retention, running int64) (odb.Storage, error) {
-	return ask(l, "free storage", serving, func(s odb.Store) (odb.Storage, error) { return s.Free(ctx, keep, running) })
+	admitted := keep
+	if l.AdmitRunExpiry != nil && l.AdmitRunExpiry(ctx) != nil {
+		admitted.RunDays = 0
+	}
+	freed, err := ask(l, "free storage", serving, func(s odb.Store) (odb.Storage, error) { return s.Free(ctx, admitted, running) })
+	freed.Retention = keep
+	return freed, err
 }
 
 // Dump writes the whole content of the database in use.

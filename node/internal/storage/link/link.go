@@ -35,6 +35,9 @@ type Link struct {
 	OnAccess  func(ctx context.Context)                             // accounts or tokens were changed through this node
 	Admit     func(ctx context.Context, changes []odb.Change) error // may reject changes before they are applied
 	AdmitRole func(ctx context.Context, role odb.Role) error        // may reject the role of an account or token before it is stored
+
+	// AdmitRunExpiry fails while a member could not tell which job runs expire. It may be nil.
+	AdmitRunExpiry func(ctx context.Context) error
 	Follow    func(ctx context.Context, m *odb.Moved) error         // moves the link to where the ODB has gone, by Swap
 	Seek      func(ctx context.Context) *odb.Moved                  // asks others where that is, when the ODB does not say it; nil: they do not know either
 
