@@ -5,6 +5,7 @@ package operations_test
 import (
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -84,7 +85,7 @@ func awaitSettings(t *testing.T, c *client.Client, want string) {
 	})
 }
 
-// mergesParameters reports whether an unsigned parameter reaches the service of the channel hook.
+// mergesParameters reports whether an unsigned parameter reaches the input of the channel hook's service.
 func mergesParameters(t *testing.T, b *nodetest.Box) bool {
 	t.Helper()
 	body := fmt.Sprintf(`{"order":%q}`, testkit.Address(t))
@@ -95,7 +96,12 @@ func mergesParameters(t *testing.T, b *nodetest.Box) bool {
 	if got.Status != http.StatusOK {
 		t.Fatalf("the webhook got %d: %s", got.Status, got.Body)
 	}
-	return strings.Contains(got.Body, "refund")
+	var echo struct{ Input map[string]any }
+	kittest.Check(t, json.Unmarshal([]byte(got.Body), &echo))
+	if echo.Input["order"] == nil {
+		t.Fatalf("the service got %s", got.Body)
+	}
+	return echo.Input["refund"] != nil
 }
 
 func TestFormerDefaultsAcrossAnUpgrade(t *testing.T) {

@@ -151,6 +151,27 @@ func TestMigration(t *testing.T) {
 	}
 }
 
+// withoutMarks fails at the last step of a migration.
+type withoutMarks struct{ *cluster }
+
+func (withoutMarks) SetMark(context.Context, string, string) error {
+	return odb.Errorf(odb.Unavailable, "set mark", "", "no quorum")
+}
+
+func TestInterruptedMigrationOffersNoDecision(t *testing.T) {
+	t.Parallel()
+	c, m := open(t, 3)
+	c.upgraded, m.Store = true, withoutMarks{c}
+	if err := m.Migrate(t.Context()); odb.KindOf(err) != odb.Unavailable {
+		t.Fatalf("the migration ended with %v", err)
+	}
+	wantUndecided(t, m, c.load(t), "")
+
+	m.Store = c
+	check(t, m.Migrate(t.Context()))
+	wantUndecided(t, m, c.load(t), allPinned)
+}
+
 func TestSingleNodeAdoptsTheDiskBuffer(t *testing.T) {
 	t.Parallel()
 	c, m := migrate(t, 1)

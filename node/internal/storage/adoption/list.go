@@ -45,6 +45,15 @@ func (m *Manager) readList(ctx context.Context) (map[string]string, error) {
 	}
 }
 
+// decidablePins is [Manager.readList], but empty until the migration is complete, because it would restore a pin
+// that a user has removed.
+func (m *Manager) decidablePins(ctx context.Context) (map[string]string, error) {
+	if done, err := m.IsMigrated(ctx); !done || err != nil {
+		return nil, err
+	}
+	return m.readList(ctx)
+}
+
 // list adds the keys that are not listed yet.
 func (m *Manager) list(ctx context.Context, fence odb.Lease, keys []string) error {
 	if len(keys) == 0 {

@@ -83,7 +83,7 @@ func (m *Manager) Undecided(ctx context.Context, snap *odb.Snapshot) ([]Setting,
 	if err != nil {
 		return nil, err
 	}
-	listed, err := m.readList(ctx)
+	listed, err := m.decidablePins(ctx)
 	if err != nil {
 		return nil, err
 	}
