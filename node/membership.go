@@ -73,7 +73,9 @@ func (n *Node) openGossip(ctx context.Context) error {
 	n.code.Peers = n.distribution.Holders
 	n.store.Admit = func(ctx context.Context, changes []odb.Change) error { return n.features().Admit(ctx, changes) }
 	n.store.AdmitRole = func(ctx context.Context, role odb.Role) error { return n.features().AdmitRole(ctx, role) }
-	n.store.AdmitRunExpiry = func(ctx context.Context) error { return n.features().Require(ctx, feature.SafeDefaults, "the expiry of job runs") }
+	n.store.AdmitRunExpiry = func(ctx context.Context) error {
+		return n.features().Require(ctx, feature.SafeDefaults, "the expiry of job runs")
+	}
 	return nil
 }
 

@@ -38,8 +38,8 @@ type Link struct {
 
 	// AdmitRunExpiry fails while a member could not tell which job runs expire. It may be nil.
 	AdmitRunExpiry func(ctx context.Context) error
-	Follow    func(ctx context.Context, m *odb.Moved) error         // moves the link to where the ODB has gone, by Swap
-	Seek      func(ctx context.Context) *odb.Moved                  // asks others where that is, when the ODB does not say it; nil: they do not know either
+	Follow         func(ctx context.Context, m *odb.Moved) error // moves the link to where the ODB has gone, by Swap
+	Seek           func(ctx context.Context) *odb.Moved          // asks others where that is, when the ODB does not say it; nil: they do not know either
 
 	sought time.Time // when Look asked others where the ODB is
 
