@@ -182,7 +182,7 @@ func TestProviderDifferences(t *testing.T) {
 	if asked.Get("max_age") != "60" || asked.Get("acr_values") != "mfa" {
 		t.Errorf("the request is %v, want max_age and acr_values", asked)
 	}
-	_, err = m.as(t, odb.Admin).Plan(t.Context(), client.PlanRequest{Documents: documents(m.yaml(byMail + `, params: {acr_values: mfa, max_age: "60"}`))})
+	_, err := m.as(t, odb.Admin).Plan(t.Context(), client.PlanRequest{Documents: documents(m.yaml(byMail + `, params: {acr_values: mfa, max_age: "60"}`))})
 	if got := fmt.Sprint(err); !strings.Contains(got, "set required_claims.acr") || !strings.Contains(got, "set max_age") {
 		t.Errorf("the plan returned %s, want a rejection of each unenforced claim", got)
 	}
