@@ -36,6 +36,7 @@ import (
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/kv"
@@ -72,6 +73,7 @@ var (
 		(*consumer.Manager)(nil), (*datadir.Folder)(nil), (*deadletter.Store)(nil), (*demo.Demo)(nil), (*deploy.Watcher)(nil),
 		(*floating.Floating)(nil), (*flowmap.Counter)(nil), (*health.Monitor)(nil), (*history.Archive)(nil), (*jobs.Schedule)(nil),
 		joining.Announcer{},
+		(*adoption.Manager)(nil),
 		(*oauth.Manager)(nil),
 		(*outcomes.Ledger)(nil), (*secrets.Manager)(nil), (*ledger.Ledger)(nil),
 		(*keysync.Gossip)(nil), (*keysync.Replacement)(nil), (*keysync.Secrets)(nil), (*kv.Store)(nil),

@@ -80,7 +80,7 @@ func newRestore(a *app) *cobra.Command {
 		Use: "restore FILE", Short: "Create a node from a backup",
 		Long: restoreLong,
 		Example: `  signalbox restore cluster.sbx --replace-cluster --paused --start-tunnels --dir /var/lib/signalbox
-  signalbox restore cluster.sbx --replace-cluster --odb postgres://USER:PASSWORD@db.example/signalbox
+  signalbox restore cluster.sbx --replace-cluster --odb postgres://USER:PASSWORD@db.example/odb
   signalbox restore cluster.sbx --paused --dir ./copy --node copy1 --traffic :12000 --control :12001
   signalbox run --dir ./copy`,
 		Args: command.Args(1, 1, "FILE"),

@@ -27,7 +27,7 @@ func Predates(store HistoryStore, capability string) func(context.Context, odb.D
 			return true, err
 		}
 		created, err := createdAt(ctx, store, d)
-		return created.Before(since), err
+		return !created.After(since), err
 	}
 }
 

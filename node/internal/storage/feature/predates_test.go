@@ -3,7 +3,9 @@ package feature
 import (
 	"path/filepath"
 	"testing"
+	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -49,6 +51,8 @@ func TestPredates(t *testing.T) {
 
 	must(Announce(ctx, db, first))
 	check("old", true)
+	announced := time.Now()
+	testkit.Eventually(t, "the ODB's clock has advanced", func() bool { return time.Since(announced) > 2*time.Millisecond })
 	apply(odb.Change{Op: odb.Create, Name: "new"})
 	must(Announce(ctx, db, second))
 	check("new", false)

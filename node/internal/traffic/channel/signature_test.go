@@ -45,7 +45,7 @@ func TestSignedBodies(t *testing.T) {
 		input                         string
 	}{
 		"json":        {"", "application/json", "", `{"n": 1.0}`, 200, "1.0"},
-		"empty":       {"", "", "", "", 200, "{}"},
+		"empty":       {"", "", "", "", 200, "null"},
 		"invalid":     {"", "application/json", "", `{`, 400, ""},
 		"unsupported": {"", "image/png", "", "x", 415, ""},
 		"form":        {"", "application/x-www-form-urlencoded", "", "a=b+c", 200, "b c"},

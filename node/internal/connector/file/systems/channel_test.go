@@ -64,7 +64,7 @@ func (s *site) channelOn(node, settings string, subscription connector.Subscript
 func (s *site) receive(node, settings string, subscription connector.Subscription) (connector.Source, error) {
 	s.t.Helper()
 	if !strings.Contains(settings, "oldest_first") { // whether two uploads have the same time is luck
-		settings += `,"oldest_first":false`
+		settings = `,"oldest_first":false` + settings
 	}
 	decoded, err := odb.Decode("channel", []byte(`{"transport":"file","connection":"c","service":"s","file":{"settle":"0s","every":"10ms"`+settings+`}}`))
 	s.check(err)
