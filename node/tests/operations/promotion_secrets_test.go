@@ -116,7 +116,6 @@ func TestSecretNeedsAGrant(t *testing.T) {
 	n.Apply(secretYAML("value: Jefe, packages: [store], readable: true"))
 	resent := kittest.Must(n.API.Resend(ctx, api.Resend{IDs: []string{failed.ID}, Version: "then"}))(t)
 	wantWarning(t, []string{fmt.Sprint(resent)}, "not granted to the package shop")
-
 }
 
 func TestSecretGrantNeedsAnAdminOrANewValue(t *testing.T) {
