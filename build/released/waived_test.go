@@ -11,6 +11,7 @@ import (
 var deliberateRemovals = []string{
 	"hl7_exact", "odb.ChannelSpec.HL7Exact", // HL7 messages are always exact
 	"extend_timeout", "odb.OutgoingSpec.ExtendTimeout", // a timeout always limits the time without progress
+	"node/library/hl7.ParseExact", "node/library/hl7.DecodeExact", "node/library/hl7.Part.DecodeExact", // Parse and Decode are exact
 	"odb/timetable.CronWarning", // an ambiguous schedule is rejected
 }
 

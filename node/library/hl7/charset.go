@@ -96,13 +96,6 @@ func CharsetOf(data []byte, fallback string) string {
 	return cmp.Or(markedEncoding(data), receivedLabel(declaredCharset(data), fallback))
 }
 
-// DecodeExact is [Decode].
-//
-// Deprecated: Use [Decode].
-func DecodeExact(data []byte, fallback string) (Message, error) {
-	return Decode(data, fallback)
-}
-
 // DecodeFrame is [Decode] for a message from a connection, whose line ends [Message.Encode] retains.
 func DecodeFrame(data []byte, fallback string) (Message, error) {
 	return decode(data, fallback, &layout{Framed: true})

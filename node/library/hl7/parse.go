@@ -17,11 +17,6 @@ const blank = " \t\r\n"
 // hexadecimal escape sequence that cannot be decoded becomes an [Escaped].
 func Parse(text string) (Message, error) { return parseText(text, &layout{}) }
 
-// ParseExact is [Parse].
-//
-// Deprecated: Use [Parse].
-func ParseExact(text string) (Message, error) { return Parse(text) }
-
 // ParseStandard is [Parse] without the layout, so the message is written in the standard form. A
 // hexadecimal escape sequence that cannot be decoded is an error.
 func ParseStandard(text string) (Message, error) { return parseText(text, nil) }

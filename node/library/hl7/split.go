@@ -43,11 +43,6 @@ type Part struct {
 // Decode parses the message. An error does not affect the other parts.
 func (p Part) Decode() (Message, error) { return p.decode(&layout{}) }
 
-// DecodeExact is [Part.Decode].
-//
-// Deprecated: Use [Part.Decode].
-func (p Part) DecodeExact() (Message, error) { return p.Decode() }
-
 // DecodeStandard is [Part.Decode] without the layout, like [ParseStandard].
 func (p Part) DecodeStandard() (Message, error) { return p.decode(nil) }
 
