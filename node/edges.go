@@ -62,20 +62,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	n.events, n.health = events.New(n.clock.Now), n.newMonitor()
 	n.alerts, n.backups = n.newAlerts(), n.newBackups()
 	n.tunnels = tunnel.New(tunnel.Config{Secrets: n.sealer, Nodes: n.peers, Log: n.log})
-	n.rec, err = reconcile.New(reconcile.Config{
-		ODB:       n.store,
-		Managers:  partsOf[reconcile.Manager](n.parts()),
-		Log:       n.log,
-		Prepare:   n.beforeFirstRead,
-		OnAdvance: n.publish,
-		OnRead:    n.cache.InForce,
-		Pause:     pause.Store{Cursors: n.durable}.Read,
-		Controls:  pause.Store{Cursors: n.durable}.ReadControls,
-		Prime:     func(ctx context.Context, snap *odb.Snapshot) { n.secretSync.Prepare(ctx, snap) },
-
-		Migrated:        n.adoption.IsMigrated,
-		BeforeMigration: adoption.BeforeMigration,
-	})
+	n.rec, err = n.newReconciler()
 	if err != nil {
 		return err
 	}
@@ -89,6 +76,23 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 		}
 	}
 	return nil
+}
+
+func (n *Node) newReconciler() (*reconcile.Reconciler, error) {
+	return reconcile.New(reconcile.Config{
+		ODB:       n.store,
+		Managers:  partsOf[reconcile.Manager](n.parts()),
+		Log:       n.log,
+		Prepare:   n.beforeFirstRead,
+		OnAdvance: n.publish,
+		OnRead:    n.cache.InForce,
+		Pause:     pause.Store{Cursors: n.durable}.Read,
+		Controls:  pause.Store{Cursors: n.durable}.ReadControls,
+		Prime:     func(ctx context.Context, snap *odb.Snapshot) { n.secretSync.Prepare(ctx, snap) },
+
+		Migrated:        n.adoption.IsMigrated,
+		BeforeMigration: adoption.BeforeMigration,
+	})
 }
 
 func (n *Node) newChannels() (*channel.Manager, error) {

@@ -99,27 +99,7 @@ func (n *Node) newOutgoing() (*outgoing.Manager, error) {
 // openStores builds the parts that hold the state of services.
 func (n *Node) openStores() {
 	n.state = state.New(state.Config{Node: n.cfg.Name, Redis: n.redis, Store: n.store, Nodes: n.peers, Now: n.clock.Now, Log: n.log})
-	n.outcomes = outcomes.New(outcomes.Config{
-		Node:    n.cfg.Name,
-		Dir:     filepath.Join(n.cfg.Dir, datadir.Outcomes),
-		Store:   n.store,
-		Secrets: n.book.Secrets(),
-		Now:     n.clock.Now,
-		Log:     n.log,
-		Admit:   func(ctx context.Context) error { return n.features().Require(ctx, feature.Outcomes, "the request") },
-		Cipher:  n.durable,
-		AdmitEncryption: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.EncryptedOutcomes, "the record")
-		},
-		AdmitResults: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.SafeDefaults, "the result")
-		},
-		AdmitMails: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.MailOutcomes, "the record")
-		},
-		ContentRule:     func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
-		CheckToolResult: n.checkToolResult,
-	})
+	n.outcomes = n.newOutcomes()
 	n.safeDefaults = &feature.Watch{Gate: n.features, Capability: feature.SafeDefaults}
 	n.topics = topics.New(topics.Config{
 		Node:          n.cfg.Name,
@@ -163,6 +143,30 @@ func (n *Node) openStores() {
 		LacksWriteLog: n.writeLogs.Lacking,
 	})
 	n.workflows = n.newWorkflows()
+}
+
+func (n *Node) newOutcomes() *outcomes.Ledger {
+	return outcomes.New(outcomes.Config{
+		Node:    n.cfg.Name,
+		Dir:     filepath.Join(n.cfg.Dir, datadir.Outcomes),
+		Store:   n.store,
+		Secrets: n.book.Secrets(),
+		Now:     n.clock.Now,
+		Log:     n.log,
+		Admit:   func(ctx context.Context) error { return n.features().Require(ctx, feature.Outcomes, "the request") },
+		Cipher:  n.durable,
+		AdmitEncryption: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.EncryptedOutcomes, "the record")
+		},
+		AdmitResults: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.SafeDefaults, "the result")
+		},
+		AdmitMails: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.MailOutcomes, "the record")
+		},
+		ContentRule:     func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
+		CheckToolResult: n.checkToolResult,
+	})
 }
 
 // openInvoker builds the invoker, with the operations that services can call.

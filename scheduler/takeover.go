@@ -19,7 +19,7 @@ func (s *Scheduler) takeOver(ctx context.Context, leaseHandle *lease.Held) *lead
 			jobs: map[string]*job{}, runs: map[string]*run{}, groupRunning: map[string]int{}, nodes: map[string]*node{},
 			buffer: writeBuffer{byID: map[string]*pendingRow{}, states: map[string]*job{}},
 		}
-		err := l.loadState()
+		err := l.loadState() //nolint:contextcheck // uses l.ctx
 		if err == nil {
 			return l
 		}

@@ -335,6 +335,6 @@ async function orderToOpenAPI({ page, step, look, at, app, post, start, part, ap
     await at('/messages')
     await fill('Key or text', '4712')
     await page.keyboard.press('Enter')
-    await page.locator('.key-timeline').getByText(/PUT \/shipments\/4712 → 200/).waitFor()
+    await page.locator('.key-timeline').getByText(/PUT \/shipments\/\{order-id\} → 200/).waitFor() // the value is content
   })
 }

@@ -39,7 +39,7 @@ async function warnings({ step, at, page, field, button, dialog, box, api, look 
     await page.getByLabel('Name', { exact: true }).first().fill('v_past')
     await field('/service').fill('signalbox.echo')
     await page.getByRole('combobox', { name: 'Schedule' }).click()
-    await page.getByRole('option', { name: 'Once at' }).click()
+    await page.getByRole('option', { name: 'Only once' }).click()
     await field('/at').fill('2001-01-01 00:00')
     await button('Review and save').click()
     await dialog.getByRole('listitem').filter({ hasText: warning }).getByText('Once at:', { exact: true }).waitFor()

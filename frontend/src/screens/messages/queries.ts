@@ -29,10 +29,11 @@ export function useMessages(cluster: Cluster, filter: MessageFilter, live: boole
   const found = list.data?.pages.reduce((sum, page) => sum + page.items.length, 0) ?? 0
   const wanted = chosen?.search === search ? chosen.rows : pageLength
   const searching = list.hasNextPage && !list.isPlaceholderData && !list.isError && found < wanted
-  const { isFetching, fetchNextPage, data } = list
+  const { isFetching, fetchNextPage } = list
+  const position = searching && !isFetching ? list.data?.pages.at(-1)?.next : undefined
   useEffect(() => {
-    if (searching && !isFetching) void fetchNextPage({ cancelRefetch: false })
-  }, [searching, isFetching, fetchNextPage, data])
+    if (position) void fetchNextPage({ cancelRefetch: false })
+  }, [position, fetchNextPage])
   const showOlder = () => {
     choose({ search, rows: found + pageLength })
     void fetchNextPage()

@@ -88,3 +88,20 @@ it('a job run is decided by its ID and attempt', async () => {
   for (const button of box.querySelectorAll('button')) act(() => button.click())
   expect(start.mock.calls).toEqual(['dismiss', 'retry'].map((verb) => [{ type: 'jobRun', cluster, job: 'nightly', run, verb }]))
 })
+
+it.each([
+  { reason: 'seen_flag', setting: { pinned: true, adoptable: true }, text: 'skips mail that a person has read', verbs: ['keep', 'adopt'] },
+  { reason: 'any_audience', setting: { pinned: true }, text: 'issued for other applications', verbs: ['keep'] },
+  { reason: 'address_in_use', setting: { other: 'router' }, text: 'Open router', verbs: [] },
+])('the setting $reason offers only the decisions that the server accepts', async ({ reason, setting, text, verbs }) => {
+  const box = document.createElement('div')
+  const root = createRoot(box)
+  onTestFinished(() => act(() => root.unmount()))
+  const item: TodoItem = { id: 's', kind: 'setting', action: 'review', role: 'developer', subject: 'inbox', count: 1, reason, setting: { kind: 'channel', field: 'f', ...setting } }
+  const start = vi.fn()
+  const card = <ItemCard cluster={cluster} current item={item} start={start} />
+  await act(async () => root.render(<QueryClientProvider client={new QueryClient()}><MantineProvider env="test">{card}</MantineProvider></QueryClientProvider>))
+  expect(box.textContent).toContain(text)
+  for (const button of box.querySelectorAll('button')) act(() => button.click())
+  expect(start.mock.calls).toEqual(verbs.map((verb) => [{ type: 'setting', cluster, kind: 'channel', definition: 'inbox', reason, verb }]))
+})

@@ -18,7 +18,7 @@ type hl7Resender struct {
 
 // Invoke implements [Invoker].
 func (h hl7Resender) Invoke(ctx context.Context, c *service.Call) ([]byte, error) {
-	services, err := h.registry(c.Service)
+	services, err := h.registry(c.Service) //nolint:contextcheck // the service uses the context of its call
 	if err != nil {
 		return nil, fmt.Errorf("prepare the resend to %s: %w", h.connection, err)
 	}
