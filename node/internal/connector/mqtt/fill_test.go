@@ -135,6 +135,7 @@ func TestBufferStoresUnacknowledgedMessagesOnce(t *testing.T) {
 		f.open(plant).close()
 		backlog := publishNumbers(t, broker, 20) // proves a window that two messages do not fill
 		s := f.fill()
+		f.awaitBuffered(20)
 		s.consume(backlog...)
 		testkit.Eventually(t, "the backlog is acknowledged", func() bool { return len(s.buffer.Receipts()) == 0 })
 		f.publish("plant/a", "pulse", nil)
@@ -153,6 +154,28 @@ func TestBufferStoresUnacknowledgedMessagesOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.consume("pulse", "pulse", "pulse", "last")
+	})
+}
+
+// Until they are acknowledged, the broker would repeat them to a node that takes over.
+func TestWaitingMessagesAreAcknowledgedEarly(t *testing.T) {
+	bothVersions(t, func(t *testing.T, version int) {
+		broker := testservers.Mosquitto(t, nil)
+		f := newFixture(t, broker.Port, version, nil)
+		f.useBuffer("1MiB")
+		f.open(plant).close()
+		publishNumbers(t, broker, 20) // proves a window that two messages do not fill
+		s := f.fill()
+		acknowledged := func() bool { return len(s.buffer.Receipts()) == 0 }
+		f.awaitBuffered(20)
+		testkit.Eventually(t, "the backlog is acknowledged", acknowledged)
+		published := time.Now()
+		publishNumbers(t, broker, 2)
+		f.awaitBuffered(22)
+		testkit.Eventually(t, "the waiting messages are acknowledged", acknowledged)
+		if waited := time.Since(published); waited >= readings.SyncEvery {
+			t.Errorf("a takeover would have repeated the messages for %s", waited)
+		}
 	})
 }
 

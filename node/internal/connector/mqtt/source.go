@@ -67,6 +67,7 @@ type entry struct {
 	large   bool // oversized and above maxSmall
 	skip    bool // is acknowledged without being delivered
 	settled bool
+	receipt string // with a disk buffer and QoS 1
 }
 
 type drops struct {

@@ -67,7 +67,7 @@ func newSyncSchedule(window int, now time.Time) syncSchedule {
 }
 
 func (s *syncSchedule) add(occupiesWindow bool, now time.Time) {
-	if s.first.IsZero() {
+	if s.idle() {
 		s.first = now
 	}
 	if occupiesWindow {
@@ -76,8 +76,17 @@ func (s *syncSchedule) add(occupiesWindow bool, now time.Time) {
 	}
 }
 
+// release records acknowledgements that needed no sync.
+func (s *syncSchedule) release(messages int) { s.held -= messages }
+
+// idle reports whether no message has arrived since the last sync.
+func (s *syncSchedule) idle() bool { return s.first.IsZero() }
+
 func (s *syncSchedule) reset(now time.Time) {
-	*s = syncSchedule{window: s.window, proven: s.proven, last: now}
+	if s.held > 0 { // otherwise the broker was not waiting for this sync
+		s.last = now
+	}
+	*s = syncSchedule{window: s.window, proven: s.proven, last: s.last}
 }
 
 // urgent reports whether the sync is due although further messages have arrived.
@@ -88,7 +97,7 @@ func (s *syncSchedule) urgent(now time.Time) bool {
 // due returns the time of the sync if no further message arrives. A smaller window than the assumed one
 // shows only as silence. A broker with a backlog refills it at once, so an unusual pause is enough.
 func (s *syncSchedule) due(now time.Time) time.Time {
-	if s.first.IsZero() {
+	if s.idle() {
 		return now.Add(readings.SyncEvery)
 	}
 	if s.held >= s.window {

@@ -46,6 +46,7 @@ type Buffer struct {
 	prefix    string        // of the readings' IDs
 	arrived   chan struct{} // signals that a message may be ready
 	progress  chan struct{} // signals a settled message or a stopped producer
+	removed   chan struct{} // signals that rows have left the file
 	published atomic.Pointer[Status]
 
 	mu        sync.Mutex

@@ -161,6 +161,7 @@ func (b *Buffer) deleteSettled() {
 		delete(b.takenRows, row)
 	}
 	b.settled = nil
+	signal(b.removed)
 }
 
 // retryDisk repeats the operations that have failed, and returns unused space to the file system.

@@ -38,7 +38,7 @@ type file struct {
 	keys       *security.Keyring
 	channel    []byte // the encryption's additional data
 	unsynced   bool
-	receipts   map[string]bool
+	receiptState
 	totals
 }
 
@@ -143,6 +143,7 @@ func (f *file) write(change func() error) error {
 }
 
 func (f *file) insert(firstRow int64, records []*record) error {
+	receipts := map[int64]storedReceipt{}
 	err := f.write(func() error {
 		for i, r := range records {
 			header := r.id + " " + r.channel + "\n" + r.batch + "\n" + strings.ReplaceAll(r.key, "\n", " ") + "\n"
@@ -151,7 +152,7 @@ func (f *file) insert(firstRow int64, records []*record) error {
 				err = f.query("INSERT INTO reading VALUES (?, ?, ?)", nil, firstRow+int64(i), r.at.UnixMilli(), data)
 			}
 			if err == nil {
-				err = f.insertReceipt(r.receipt)
+				err = f.insertReceipt(firstRow+int64(i), r.receipt, receipts)
 			}
 			if err != nil {
 				return err
@@ -160,10 +161,8 @@ func (f *file) insert(firstRow int64, records []*record) error {
 		}
 		return nil
 	})
-	for _, r := range records {
-		if err == nil && r.receipt != "" {
-			f.receipts[r.receipt] = true
-		}
+	if err == nil {
+		f.noteStored(receipts)
 	}
 	return err
 }
@@ -188,8 +187,11 @@ func (f *file) delete(rows []int64) error {
 		f.rows, f.bytes = f.rows-1, f.bytes-s.ColumnInt64(0)
 		return true
 	}
-	return f.write(func() error {
+	err := f.write(func() error {
 		for _, row := range rows {
+			if err := f.deleteReceipt(row); err != nil {
+				return err
+			}
 			if err := f.query("DELETE FROM reading WHERE seq = ? RETURNING length(data)", deleted, row); err != nil {
 				return err
 			}
@@ -199,6 +201,10 @@ func (f *file) delete(rows []int64) error {
 		}
 		return f.query("REPLACE INTO emptied VALUES (1, ?)", nil, f.newest.UnixMilli())
 	})
+	if err == nil {
+		f.noteProcessed(rows)
+	}
+	return err
 }
 
 // unused returns how many bytes the file can store without growing; 0 if that is unknown.

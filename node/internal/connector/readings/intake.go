@@ -100,8 +100,23 @@ func (b *Buffer) prepareSync() error {
 	return nil
 }
 
-// Receipts returns those of the messages that were stored since the last [Buffer.Sync], also by an earlier
-// process. These messages cannot have been acknowledged, so the broker sends them again.
+// Removed signals that [Buffer.ReleaseReceipt] may succeed for another message.
+func (b *Buffer) Removed() <-chan struct{} { return b.removed }
+
+// ReleaseReceipt discards the receipt of a message that has been processed, and reports whether it did.
+// The message can then be acknowledged without a sync.
+func (b *Buffer) ReleaseReceipt(receipt string) bool {
+	defer b.lock()()
+	if b.file == nil || !b.file.processed[receipt] {
+		return false
+	}
+	delete(b.file.processed, receipt)
+	delete(b.file.receipts, receipt)
+	return true
+}
+
+// Receipts returns those of the messages that were stored and cannot have been acknowledged, so the broker
+// sends them again. Those of an earlier process are included, unless it has processed their message.
 func (b *Buffer) Receipts() map[string]bool {
 	defer b.lock()()
 	if b.file == nil {
@@ -116,7 +131,7 @@ func (b *Buffer) ForgetReceipts() {
 	defer b.lock()()
 	if f := b.file; f != nil {
 		b.check(f.deleteReceipts())
-		clear(f.receipts)
+		f.clearReceipts()
 	}
 }
 

@@ -59,12 +59,27 @@ func TestReceiptsLastUntilTheSync(t *testing.T) {
 	r.receive("1", "one")
 	r.must(r.buffer.Sync())
 	r.receive("2", "two")
-	r.payloads()
 	r.crash()
 	r.wantReceipts("two")
 	r.buffer.ForgetReceipts()
 	r.crash()
 	r.wantReceipts()
+}
+
+// After its acknowledgement, a receipt could discard a new message with the same packet ID and payload.
+func TestOnlyProcessedMessagesNeedNoSync(t *testing.T) {
+	r := newRigOf(t, "mqtt", "disk")
+	r.receive("1", "one")
+	r.receive("2", "two")
+	r.settle(r.pop(), connector.Done)
+	r.pop()
+	r.wantReceipts("one", "two")
+	if first, second := r.buffer.ReleaseReceipt("one"), r.buffer.ReleaseReceipt("two"); !first || second {
+		t.Errorf("got %t for the processed message and %t for the one in flight", first, second)
+	}
+	r.wantReceipts("two")
+	r.crash()
+	r.wantReceipts("two")
 }
 
 func TestFileOfAnEarlierReleaseIsUsed(t *testing.T) {

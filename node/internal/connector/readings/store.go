@@ -96,7 +96,8 @@ func (s *Store) buffer(id string) *Buffer {
 	if s.buffers[id] == nil {
 		b := &Buffer{
 			store: s, id: id, prefix: odb.NewID() + "-", spec: new(odb.ChannelSpec), history: history{Name: id}, overflow: map[string]*record{},
-			arrived: make(chan struct{}, 1), progress: make(chan struct{}, 1), diskState: diskState{takenRows: map[int64]bool{}},
+			arrived: make(chan struct{}, 1), progress: make(chan struct{}, 1), removed: make(chan struct{}, 1),
+			diskState: diskState{takenRows: map[int64]bool{}},
 		}
 		b.published.Store(&Status{ID: id})
 		s.buffers[id] = b
