@@ -18,7 +18,13 @@ type Held struct {
 	lease  odb.Lease
 	valid  context.Context
 	until  atomic.Pointer[time.Time]
+
+	retained atomic.Bool
 }
+
+// Retain prevents the release of the lease when the work ends. It then expires, unless the
+// holder's next keeper resumes it; see [Config.Resumes].
+func (h *Held) Retain() { h.retained.Store(true) }
 
 // Lease returns the lease as it was taken. Its name, holder and term fence writes.
 func (h *Held) Lease() odb.Lease { return h.lease }
@@ -68,7 +74,9 @@ func (k *Keeper) hold(ctx context.Context, l odb.Lease, sent time.Time, ttl time
 	for { // also while the work ends that was asked to
 		select {
 		case <-done:
-			k.release(ctx, l)
+			if !held.retained.Load() {
+				k.release(ctx, l)
+			}
 			return
 		case <-mine.Done():
 			k.log.WarnContext(ctx, "lease lost", "term", l.Term)

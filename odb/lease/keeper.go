@@ -35,6 +35,9 @@ type Config struct {
 	// Succeeds says that whoever held the lease under this Holder before has ended, so that
 	// what is left of it need not be waited for.
 	Succeeds bool
+	// Resumes makes a keeper with Succeeds renew that lease instead of releasing it, so that no
+	// other holder can acquire it in between. The term stays the same.
+	Resumes bool
 	// Work is what the holder does. It must end when ctx does, which is before anybody
 	// else can hold the lease. When it ends by itself the lease is given up.
 	Work func(ctx context.Context, held *Held)
@@ -146,12 +149,19 @@ func (k *Keeper) see(ctx context.Context) (odb.Lease, error) {
 	return l, nil
 }
 
-// succeed frees the lease if it was held under the name of this holder.
+// succeed resumes or releases the lease if it was held under the name of this holder.
 func (k *Keeper) succeed(ctx context.Context) {
 	asking, cancel := context.WithTimeout(ctx, usualTTL)
 	defer cancel()
 	l, err := k.cfg.Store.ReadLease(asking, k.cfg.Name)
 	if err != nil || l.Left == 0 || l.Holder[:max(0, strings.LastIndexByte(l.Holder, ' '))] != k.cfg.Holder {
+		return
+	}
+	if k.cfg.Resumes {
+		sent, ttl := time.Now(), k.ttl()
+		if renewed, err := k.cfg.Store.RenewLease(asking, l, ttl); err == nil {
+			k.hold(ctx, renewed, sent, ttl)
+		}
 		return
 	}
 	if err := k.cfg.Store.ReleaseLease(asking, l); err != nil {

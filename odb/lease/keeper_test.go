@@ -254,6 +254,28 @@ func TestAlone(t *testing.T) {
 	})
 }
 
+func TestRetainedLeaseIsResumed(t *testing.T) {
+	meet(t, func(p *party) {
+		ctx, stopAll := context.WithCancel(p.Context())
+		defer stopAll()
+		firstCtx, stopFirst := context.WithCancel(ctx)
+		defer stopFirst()
+		p.join(firstCtx, lease.Config{Holder: "a", Work: func(ctx context.Context, held *lease.Held) {
+			p.work(ctx, held)
+			held.Retain()
+		}})
+		p.pass(time.Second)
+		p.join(ctx, lease.Config{Holder: "b"})
+		stopFirst()
+		p.pass(2 * time.Second)
+		p.join(ctx, lease.Config{Holder: "a", Succeeds: true, Resumes: true})
+		p.pass(time.Minute)
+		if len(p.terms) != 2 || p.terms[1] != p.terms[0] {
+			p.Errorf("got the terms %v, want the same one twice", p.terms)
+		}
+	})
+}
+
 // The answer to the renewal that makes the lease short gets lost: its holder stops in time all
 // the same.
 func TestShortened(t *testing.T) {

@@ -18,13 +18,13 @@ type filler interface {
 // prepareUnbuffered precedes the direct consumption from a broker. If the channel's buffer was turned off
 // with a backlog, it remains in use until it is empty, which preserves the order and keeps the broker's
 // queue short.
-func (cr *channelRunner) prepareUnbuffered(ctx, callCtx context.Context) {
+func (cr *channelRunner) prepareUnbuffered(ctx, callCtx context.Context, predecessors []predecessor) {
 	if cr.poller != nil || !readings.FromBroker(cr.channel.S.Transport) {
 		return
 	}
 	cr.buffer = cr.m.buffers.Buffer(cr.channel)
 	for ctx.Err() == nil && cr.hasBacklog() {
-		cr.emptyBuffer(ctx, callCtx)
+		cr.emptyBuffer(ctx, callCtx, predecessors)
 	}
 }
 
@@ -52,10 +52,11 @@ func (cr *channelRunner) followNamedNode(ctx context.Context) (stop func()) {
 func (cr *channelRunner) hasBacklog() bool { return cr.m.buffers.Status(cr.channel.ID).Waiting > 0 }
 
 // emptyBuffer runs the channel with its buffer until that is empty. More messages can arrive while it stops.
-func (cr *channelRunner) emptyBuffer(ctx, callCtx context.Context) {
+func (cr *channelRunner) emptyBuffer(ctx, callCtx context.Context, predecessors []predecessor) {
 	buffered := newChannelRunner(cr.m, cr.channel, cr.version, cr.timeouts, cr.rules)
 	defer buffered.stop()
-	buffered.gaps = cr.gaps
+	defer context.AfterFunc(ctx, buffered.stop)()
+	buffered.gaps, buffered.formerNode, buffered.releaseBuffer = cr.gaps, cr.formerNode, cr.releaseBuffer
 	buffered.addPoller()
 	if cr.pausedBy != nil {
 		buffered.pausedBy, buffered.state, buffered.reason, buffered.cause = cr.pausedBy, cr.state, cr.reason, cr.cause
@@ -70,7 +71,7 @@ func (cr *channelRunner) emptyBuffer(ctx, callCtx context.Context) {
 		for backoff.Sleep(ctx, pollEvery) && cr.hasBacklog() {
 		}
 	})
-	buffered.run(ctx, callCtx, nil)
+	buffered.run(ctx, callCtx, predecessors)
 }
 
 // current returns the runner that consumes the channel now.

@@ -118,6 +118,9 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		}
 		rules.TempDir = m.cfg.TempDir
 		next[d.Name] = newChannelRunner(m, d, version, timeoutsOf(d.S, from.S), rules)
+		if old != nil {
+			next[d.Name].formerNode = old.pinnedNode()
+		}
 		next[d.Name].inheritGaps(m.started)
 		next[d.Name].configureListener(conflicts[d.ID])
 		next[d.Name].configurePoller()

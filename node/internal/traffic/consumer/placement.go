@@ -122,7 +122,8 @@ func (cr *channelRunner) consumeElected(ctx, callCtx context.Context, r role, ot
 	var elector *lease.Keeper
 	began := time.Now()
 	elector = lease.New(lease.Config{
-		Store: cr.m.cfg.Leases, Name: cr.channelLease().Name(), Holder: cr.m.cfg.Node, TTL: cr.m.cfg.LeaseTTL, Succeeds: true, Log: cr.m.cfg.Log.With("channel", cr.channel.Name),
+		Store: cr.m.cfg.Leases, Name: cr.channelLease().Name(), Holder: cr.m.cfg.Node, TTL: cr.m.cfg.LeaseTTL, Log: cr.m.cfg.Log.With("channel", cr.channel.Name),
+		Succeeds: true, Resumes: cr.buffer != nil,
 		Wants: func(time.Duration) bool {
 			holder := holderOf(elector.Seen().Lease)
 			if cr.fills && holder != cr.m.cfg.Node {
@@ -138,6 +139,8 @@ func (cr *channelRunner) consumeElected(ctx, callCtx context.Context, r role, ot
 				cancel() // the role has changed
 			} else if ctx.Err() == nil && cr.buffer != nil {
 				cr.buffer.LeaseLost()
+			} else if cr.retainsLease() {
+				held.Retain()
 			}
 		},
 	})

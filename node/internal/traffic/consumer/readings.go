@@ -24,9 +24,7 @@ func (cr *channelRunner) configurePoller() {
 
 func (cr *channelRunner) addPoller() {
 	cr.poller = newChannelRunner(cr.m, cr.channel, cr.version, cr.timeouts, cr.rules)
-	cr.poller.fills, cr.poller.gaps = true, cr.gaps
-	cr.bufferReleased = make(chan struct{})
-	cr.releaseBuffer = sync.OnceFunc(func() { close(cr.bufferReleased) })
+	cr.poller.fills, cr.poller.gaps, cr.poller.formerNode = true, cr.gaps, cr.formerNode
 }
 
 // pollAndDeliver runs both sides of the channel's buffer until ctx is canceled. Only delivery waits for the
@@ -51,12 +49,8 @@ func (cr *channelRunner) pollAndDeliver(ctx, callCtx context.Context, predecesso
 		<-ctx.Done()
 		return
 	}
-	for _, p := range predecessors {
-		select {
-		case <-p.done:
-		case <-ctx.Done():
-			return
-		}
+	if !awaitDone(ctx, predecessors) {
+		return
 	}
 	for ok := true; ok; ok = backoff.Sleep(ctx, minRetryWait) {
 		unpaused, unwatch := cr.awaitUnpaused(ctx)
@@ -105,15 +99,6 @@ func (cr *channelRunner) poll(ctx context.Context, source connector.Source, rele
 	if <-open.Done(); ctx.Err() == nil {
 		cr.markDown(context.Cause(open))
 	}
-}
-
-// resumeWindow is how long the node that last polled has precedence after a channel has changed.
-const resumeWindow = 3 * time.Second
-
-// yieldsTo reports whether a poller leaves a free lease to its last holder. That node may have a backlog on disk,
-// which this node's readings would overtake.
-func (cr *channelRunner) yieldsTo(holder string, electionBegan time.Time) bool {
-	return cr.fills && cr.channel.S.Readings.OnDisk() && holder != "" && holder != cr.m.cfg.Node && time.Since(electionBegan) < resumeWindow
 }
 
 // watchHolder records until when another node has polled, so that a takeover can report its gap.

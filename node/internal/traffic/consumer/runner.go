@@ -46,8 +46,9 @@ type channelRunner struct {
 	stop     context.CancelFunc
 	done     chan struct{} // closed when all its messages are settled
 
-	bufferReleased chan struct{} // closed when it is stopped and only waits for running calls; nil without a poller
+	bufferReleased chan struct{} // closed when it is stopped and only waits for running calls from its buffer
 	releaseBuffer  func()
+	formerNode     string // to which the channel's previous version was restricted, if any
 
 	poller *channelRunner   // fills the buffer that this runner consumes; usually nil
 	fills  bool             // it is a poller
@@ -90,7 +91,9 @@ var errNotAcceptingWork = errors.New("the node is not accepting work")
 
 func newChannelRunner(m *Manager, d odb.Named[*odb.ChannelSpec], version [sha256.Size]byte, timeouts timeouts, rules *payload.Rules) *channelRunner {
 	stopped, stop := context.WithCancel(context.Background())
+	released := make(chan struct{})
 	return &channelRunner{
+		bufferReleased: released, releaseBuffer: sync.OnceFunc(func() { close(released) }),
 		m: m, channel: d, version: version, timeouts: timeouts, rules: rules, log: m.log.With("channel", d.Name), counters: m.metrics.countersFor(d.Name),
 		stopped: stopped, stop: stop, done: make(chan struct{}), deadListStale: make(chan struct{}, 1), measureNow: make(chan struct{}, 1),
 		arrivals: arrivalTracker{needsSync: make(chan struct{}, 1)}, fileListing: make(chan struct{}, 1), input: m.cfg.Connections.Input(d.S.Transport),
@@ -134,15 +137,24 @@ func (cr *channelRunner) isFile() bool { return cr.channel.S.Transport == "file"
 // predecessor has the channels of an earlier runner of the same channel.
 type predecessor struct{ done, bufferReleased <-chan struct{} }
 
-// run waits until its predecessors are done or, if it polls, have released the buffer,
+// awaitDone reports whether all predecessors are done before ctx is canceled.
+func awaitDone(ctx context.Context, predecessors []predecessor) bool {
+	for _, p := range predecessors {
+		select {
+		case <-p.done:
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return true
+}
+
+// run waits until its predecessors are done or, if it fills a buffer, have released it,
 // and then consumes messages until ctx is canceled or the runner is stopped. It returns when its
 // messages are settled. callCtx is the context for service calls.
 func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []predecessor) {
 	defer close(cr.done)
 	for _, p := range predecessors {
-		if cr.poller == nil {
-			p.bufferReleased = nil
-		}
 		select {
 		case <-p.done:
 		case <-p.bufferReleased:
@@ -151,7 +163,10 @@ func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []predec
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(cr.stopped, cancel)() //nolint:contextcheck // either of the two cancels it
-	cr.prepareUnbuffered(ctx, callCtx)
+	cr.prepareUnbuffered(ctx, callCtx, predecessors)
+	if cr.poller == nil && !awaitDone(ctx, predecessors) {
+		return
+	}
 	defer cr.followNamedNode(ctx)()
 	if cr.pausedBy != nil && !cr.storesWhilePaused() {
 		<-ctx.Done()
