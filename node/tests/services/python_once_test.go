@@ -3,6 +3,7 @@ package services_test
 import (
 	"fmt"
 	"net/http"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -14,13 +15,24 @@ import (
 )
 
 // paysWithSockets fails in ctx.once in several ways, and returns the errors of three attempts.
-const paysWithSockets = `import importlib.machinery, importlib.util, json, sys, urllib.request
+const paysWithSockets = `import importlib.machinery, importlib.util, json, socket, sys, urllib.request
 from signalbox import ServiceError, service
 
 @service("PACKAGE.post")
 def post(ctx, path: str) -> str:
     with urllib.request.urlopen(%q + "/" + path, b"{}") as response:
         return response.read().decode()
+
+def connect(how):
+    if how == "unnamed":
+        socket.getaddrinfo("no address", 80, flags=socket.AI_NUMERICHOST)
+    with socket.socket() as server, socket.socket() as queued:
+        server.bind(("127.0.0.1", 0))
+        host, port = server.getsockname()
+        if how == "silent":  # its backlog is full
+            server.listen(0)
+            queued.connect_ex((host, port))
+        urllib.request.urlopen(f"http://{host}:{port}", b"{}", timeout=0.2 if how == "silent" else 30)
 
 @service("PACKAGE.pay")
 def pay(ctx, how: str) -> str:
@@ -29,6 +41,10 @@ def pay(ctx, how: str) -> str:
             spec = importlib.machinery.ModuleSpec("driver", importlib.machinery.ExtensionFileLoader("driver", "driver.so"))
             sys.modules["driver"] = type(sys)("driver")
             sys.modules["driver"].__spec__ = spec
+        if how == "paid-then-refused":
+            post(ctx, how)
+        if how in ("refused", "paid-then-refused", "unnamed", "silent"):
+            connect(how)
         if how in ("unsent", "native"):
             raise KeyError(how)
         response = ctx.invoke("other.post", how) if how == "invoked" else post(ctx, how)
@@ -65,6 +81,10 @@ func TestPythonOnceObservesSockets(t *testing.T) {
 		how, want string
 		payments  int
 	}{
+		{"refused", "URLError URLError URLError", 0},
+		{"unnamed", "gaierror gaierror gaierror", 0},
+		{"silent", "URLError URLError URLError", 0},
+		{"paid-then-refused", "URLError once.lost once.lost", 1},
 		{"unsent", "KeyError KeyError KeyError", 0},
 		{"unparsed", "JSONDecodeError once.lost once.lost", 1},
 		{"raised", "declined once.lost once.lost", 1},
@@ -72,6 +92,9 @@ func TestPythonOnceObservesSockets(t *testing.T) {
 		{"invoked", "JSONDecodeError once.lost once.lost", 1},
 		{"native", "KeyError once.lost once.lost", 0}, // last, because the module stays loaded
 	} {
+		if c.how == "silent" && runtime.GOOS != "linux" { // others have a longer backlog
+			continue
+		}
 		kittest.WantInvoke(t, n.API, "shop.pay", `"`+c.how+`"`, `"`+c.want+`"`)
 		mu.Lock()
 		if payments[c.how] != c.payments {

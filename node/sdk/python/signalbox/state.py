@@ -201,7 +201,7 @@ def _outcome_unknown(error: BaseException | None) -> bool:
                 return False
             if error.status == 504 or error.code in ("timeout", "canceled"):
                 return True
-        elif isinstance(error, OSError):  # I/O of the service's own, which the node cannot track
+        elif isinstance(error, OSError) and not sockets.failed_to_connect(error):  # I/O of the service's own, which the node cannot track
             return True
         error = error and (error.__cause__ or error.__context__)
     return False

@@ -1,5 +1,6 @@
 """Detects whether a call may have reached another system without the node. See sockets.go."""
 
+import errno
 import functools
 import socket
 import sys
@@ -17,6 +18,8 @@ _NATIVE_CLIENTS = ("asyncio.windows_events",)
 """The modules of the standard library that use sockets in native code."""
 
 _SENDING = ("send", "sendall", "sendto", "sendmsg", "sendfile", "write")
+
+_UNREACHABLE = (errno.ECONNREFUSED, errno.EHOSTUNREACH, errno.ENETUNREACH)
 
 
 class _Uses:
@@ -60,6 +63,19 @@ def mark() -> Mark:
 def used_since(before: Mark) -> bool:
     """Reports whether the call on this thread may have used a socket."""
     return mark() != before or _has_native_code()
+
+
+def failed_to_connect(error: BaseException | None) -> bool:
+    """Reports whether an error is that of a connection attempt, or a library's wrapper of one."""
+    for _ in range(16):
+        if error is None:
+            break
+        if isinstance(error, socket.gaierror) or hasattr(error, "_signalbox_connecting"):
+            return True
+        if isinstance(error, OSError) and error.errno is not None:
+            return error.errno in _UNREACHABLE  # asyncio raises these itself
+        error = error.__cause__ or error.__context__
+    return False
 
 
 def _has_native_code() -> bool:
@@ -126,8 +142,12 @@ def _init_subclass(cls: type[socket.socket], /, **options: Any) -> None:
 
 
 def _connect(self: socket.socket, address: Any, /) -> None:
-    socket.SocketType.connect(self, address)
-    _thread.uses.last = object()  # a connection that fails has sent nothing
+    try:
+        socket.SocketType.connect(self, address)
+    except OSError as error:  # it has sent nothing
+        vars(error)["_signalbox_connecting"] = True  # a timeout does not show when it occurred
+        raise
+    _thread.uses.last = object()
 
 
 _socketpair = socket.socketpair
