@@ -137,7 +137,7 @@ const together = 20
 
 // resend sends messages in small parts until all are sent, or so many as may be.
 func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, most int, listed listing.Listed) error {
-	all, ids := client.ResentMessages{Items: []client.Resent{}}, in.IDs
+	all, ids, filter := client.ResentMessages{Items: []client.Resent{}}, in.IDs, in
 	for {
 		if in.Query != nil {
 			in.Query.Limit = min(together, most-len(all.Items))
@@ -171,11 +171,23 @@ func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, mo
 			a.Note("%s so far", screen.Plural(len(all.Items), "message"))
 		}
 	}
+	if all.Next != "" && !matchesMore(ctx, c, filter, all.Next) {
+		all.Next = ""
+	}
 	unresolved := slices.ContainsFunc(all.Items, func(r client.Resent) bool { return !r.Resolved || r.Outcome != "skipped" })
 	if err := requireListed(listed, unresolved, all.Coverage); err != nil {
 		return err
 	}
 	return a.resent(all, in.DryRun)
+}
+
+// matchesMore reports whether a filter may select a message after a cursor. A full page has a cursor even if none follows.
+func matchesMore(ctx context.Context, c *client.Client, in client.Resend, after string) bool {
+	q := *in.Query
+	q.After, q.Limit = after, 1
+	in.Query, in.DryRun = &q, true
+	rest, err := c.Resend(ctx, in)
+	return err != nil || len(rest.Items) > 0 || rest.Next != ""
 }
 
 // resent tells what became of the messages; one that did not go well is a failure.
