@@ -164,6 +164,9 @@ func (n *Node) newOutcomes() *outcomes.Ledger {
 		AdmitMails: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.MailOutcomes, "the record")
 		},
+		AdmitMailGroups: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.SafeDefaults, "the record")
+		},
 		ContentRule:     func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
 		CheckToolResult: n.checkToolResult,
 	})

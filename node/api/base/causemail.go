@@ -13,4 +13,5 @@ const (
 	CauseRecipientRejected = "recipient_rejected" // the others have received it; recipients
 	CauseMailUnconfirmed   = "mail_unconfirmed"   // the server may have accepted it
 	CauseMailNotAwaited    = "mail_not_awaited"   // after a decision: no failed message or rejected record has the mail
+	CauseMailMayRepeat     = "mail_may_repeat"    // it was held back, because it may be a settled mail with other content
 )

@@ -150,6 +150,8 @@ func TestMailProvider(t *testing.T) {
 	s.sub("job", jobWaitsForQuota)
 	s.sub("service", unconfirmedServiceMail)
 	s.sub("kinds of work", unconfirmedMailOfEachKind)
+	s.sub("changed text", settledMailWithOtherText)
+	s.sub("omitted mail", mailAfterOmittedOne)
 	s.sub("notifier", incompleteNotification)
 	s.sub("invoices", func(s *site) { slowInvoices(s, 8, 500_000) })
 }
@@ -360,6 +362,50 @@ export const run = service({ name: "kinds.run", handle: (ctx, { to }: any) => {
 	})
 	s.unknownMails("[a: Notice b: Notice]")
 	s.equal("mails", p.mailed(), "[a b]")
+}
+
+// deployMailer runs statements in an asynchronous channel. mail sends another text each time.
+func (s *site) deployMailer(name, statements string) {
+	s.name = name
+	s.Deploy(name, fmt.Sprintf(`import { service } from "@signalbox/sdk";
+export const run = service({ name: "%s.run", handle: (ctx) => {
+  const mail = (to: string) => ctx.conn.mail("smtp").send({ to: [to + "@example.org"], subject: "Notice", text: String(Math.random()) });
+  %s
+} });`, name, statements))
+	s.Apply(fmt.Sprintf(`{kind: channel, name: %s, spec: {path: /%[1]s, method: POST, service: %[1]s.run, async: true, backoff: 10ms}}`, name))
+	s.post(`{"id": 1}`)
+	s.deadLetter()
+}
+
+func settledMailWithOtherText(s *site) {
+	p := s.useProvider(mailtest.SMTPOptions{}, "")
+	p.plan(p.after, "b", mailtest.ErrHangUp)
+	p.plan(p.before, "c", mailtest.ErrHangUp)
+	s.deployMailer("timed", `for (const to of ["a", "b", "b", "c"]) mail(to);`)
+	s.decide(s.unknownMails("[b: Notice]")["b"], true)
+	s.resolve(s.unknownMails("[c: Notice]")["c"], false)
+	s.equal("mails", p.mailed(), "[a b b c]")
+}
+
+// The service stores its progress, so the resend's first mail may or may not be the settled one.
+func mailAfterOmittedOne(s *site) {
+	for name, c := range map[string]struct {
+		statements string
+		isSame     bool
+	}{
+		"next": {`if (!ctx.kv.get("next")) { ctx.kv.set("next", true); mail("a"); } mail("a");`, false},
+		"same": {`ctx.kv.set("same", String(ctx.kv.get("same")) + "x"); mail("a"); mail("a");`, true},
+	} {
+		p := s.useProvider(mailtest.SMTPOptions{}, "")
+		p.plan(p.after, "a", mailtest.ErrHangUp)
+		s.deployMailer(name, c.statements)
+		s.decide(s.unknownMails("[a: Notice]")["a"], true)
+		held := s.unknownMails("[a: Notice]")["a"]
+		s.equal("cause", held.Cause.Is(base.CauseMailMayRepeat), true)
+		s.equal("mails before the answer", p.mailed(), "[a]")
+		s.resolve(held, c.isSame)
+		s.equal("mails", p.mailed(), "[a a]")
+	}
 }
 
 func incompleteNotification(s *site) {

@@ -2,10 +2,8 @@ package outcomes
 
 import (
 	"context"
-	"net/http"
 	"slices"
 
-	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -35,7 +33,7 @@ func (t *Tracker) requireNoChangedMail(ctx context.Context, r *mailRecord) error
 		}
 	})
 	if err != nil {
-		return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "cannot check whether an earlier attempt has sent the mail: %v", err)
+		return errMailUnchecked(err)
 	}
 	if earlier.Key == "" {
 		return nil

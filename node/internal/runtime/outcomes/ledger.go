@@ -25,7 +25,7 @@ type Store interface {
 	RenewOnce(ctx context.Context, o odb.Once, ttl time.Duration) error
 }
 
-// Config holds the dependencies of a [Ledger]. All except Secrets and AdmitMails are required.
+// Config holds the dependencies of a [Ledger]. All except Secrets, AdmitMails and AdmitMailGroups are required.
 type Config struct {
 	Node  string
 	Dir   string // holds records that the ODB does not have yet; created on demand
@@ -39,7 +39,8 @@ type Config struct {
 	AdmitResults    func(context.Context) error          // likewise for encrypted results of ctx.once
 	ContentRule     func(channel string) api.ContentRule // also for a job, or for "" if there is neither
 
-	AdmitMails func(context.Context) error // the error is Invalid while a member cannot read the records of mails; nil: they get none
+	AdmitMails      func(context.Context) error // the error is Invalid while a member cannot read the records of mails; nil: they get none
+	AdmitMailGroups func(context.Context) error // likewise for keys that start with [Tracker.mailGroup]
 
 	CheckToolResult func(service string, result []byte) error // says how a result violates the output type; nil accepts all
 
@@ -52,12 +53,14 @@ type Ledger struct {
 	outbox     outbox
 	snapshot   atomic.Pointer[odb.Snapshot]
 	hasDevices atomic.Bool
+	hasSMTP    atomic.Bool
 	admitted   atomic.Bool
 	encrypts   atomic.Bool // every member can read encrypted records
 	bypassODB  atomic.Bool // a request has failed, so calls do not wait for the ODB until Run reaches it
 	active     sync.Map    // the keys and origins of the device writes of running calls
 
 	recordsMails atomic.Bool // every member can read the records of mails
+	groupsMails  atomic.Bool // every member finds them by their message
 
 	encryptsResults atomic.Bool // every member can read encrypted results
 }
@@ -71,11 +74,13 @@ func New(cfg Config) *Ledger {
 // Apply follows the configuration.
 func (l *Ledger) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	l.snapshot.Store(snap)
-	found := false
+	found, smtp := false, false
 	for _, d := range odb.Each[*odb.OutgoingSpec](snap) {
 		found = found || isDeviceType(d.S)
+		smtp = smtp || d.S.Type == "smtp"
 	}
 	l.hasDevices.Store(found)
+	l.hasSMTP.Store(smtp)
 	return nil
 }
 
@@ -92,6 +97,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 		_, _ = l.admitEncryption(ctx)                                 // the outbox needs the result when the ODB is unavailable
 		_, _ = admitOnce(ctx, &l.encryptsResults, l.cfg.AdmitResults) // likewise
 		_ = l.admitMails(ctx)                                         // likewise
+		_, _ = l.admitMailGroups(ctx)                                 // likewise
 		l.outbox.flush(func(c odb.OnceChange) error { return l.change(ctx, c) })
 		backoff.Sleep(ctx, time.Second)
 	}

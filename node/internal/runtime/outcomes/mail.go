@@ -27,6 +27,10 @@ type mailProgress struct {
 
 	Corrected string `json:"corrected,omitempty"` // the identity of the message whose correction is unconfirmed
 
+	Origin  mailOrigin `json:"origin,omitzero"`   // of a service's mail
+	Settled bool       `json:"settled,omitempty"` // only an operator has confirmed it
+	Asked   bool       `json:"asked,omitempty"`   // see [mailRecord.askAgain]
+
 	Run     string    `json:"run,omitempty"` // see [MailRun]
 	Started time.Time `json:"started,omitzero"`
 }
@@ -57,7 +61,8 @@ type mailRecord struct {
 	tracker  *Tracker
 	service  string
 	mail     mailoutcome.Mail
-	run      *MailRun // nil for the mail of a service
+	run      *MailRun   // nil for the mail of a service
+	origin   mailOrigin // of a service's mail
 }
 
 // RecordMail implements [mailoutcome.Tracker].
@@ -74,6 +79,12 @@ func (t *Tracker) RecordMail(ctx context.Context, c *service.Call, m mailoutcome
 	}
 	if err := t.requireNoInterruptedCorrection(ctx); err != nil {
 		return nil, err
+	}
+	if r.run == nil && earlier.State == "" && t.ledger.groupsMails.Load() {
+		r.origin = t.originOf(c, m)
+		if earlier, err = t.findServiceMail(ctx, r); err != nil {
+			return nil, err
+		}
 	}
 	switch {
 	case r.run == nil && !t.repeats && earlier.State != "": // another message has the same ID
@@ -122,12 +133,15 @@ func (t *Tracker) readMail(ctx context.Context, key string, run *MailRun) (o odb
 		if err := l.admitMails(ctx); err != nil {
 			return err
 		}
-		var err error
+		_, err := l.admitMailGroups(ctx)
+		if err != nil {
+			return err
+		}
 		o, err = l.read(ctx, key)
 		return err
 	})
 	if err != nil && repeats && odb.KindOf(err) != odb.Invalid {
-		return o, false, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "cannot check whether an earlier attempt has sent the mail: %v", err)
+		return o, false, errMailUnchecked(err)
 	}
 	return o, l.recordsMails.Load(), nil
 }
@@ -141,6 +155,13 @@ func (l *Ledger) admitMails(ctx context.Context) error {
 		l.recordsMails.Store(true)
 	}
 	return err
+}
+
+func (l *Ledger) admitMailGroups(ctx context.Context) (bool, error) {
+	if l.cfg.AdmitMailGroups == nil {
+		return false, nil
+	}
+	return admitOnce(ctx, &l.groupsMails, l.cfg.AdmitMailGroups)
 }
 
 // awaitMail adds the call's message to a mail whose outcome is unknown, and returns the error for the call.
@@ -199,7 +220,7 @@ func (r *mailRecord) Begin(ctx context.Context, to mailoutcome.Transaction) (fun
 func (r *mailRecord) describe(to mailoutcome.Transaction) {
 	t, d := r.tracker, &r.details
 	d.At, d.Connection = t.ledger.cfg.Now(), r.mail.Connection
-	d.Mail.HL7 = r.mail.HL7
+	d.Mail.HL7, d.Mail.Origin = r.mail.HL7, r.origin
 	d.addMessage(t.mailMessage())
 	for _, recipient := range to.Recipients {
 		d.Mail.Sending = append(d.Mail.Sending, recipientDigest(r.Key, recipient))

@@ -23,6 +23,7 @@ func (l *Ledger) decideMail(ctx context.Context, op string, in api.OnceDecision,
 	d, to := mailDetailsOf(o), l.decided(o)
 	corrected := l.correctionOf(ctx, d)
 	d.resolve(sent)
+	d.Mail.Settled = sent
 	d.At = l.cfg.Now()
 	to.Left, to.Answer = forever, d.encode()
 	out := Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages, correction: corrected}

@@ -29,14 +29,15 @@ func (r RejectedRecord) ref() messageRef {
 
 // trackedMails is what a tree of calls knows about its mails.
 type trackedMails struct {
-	run        *MailRun
-	equal      map[string]int  // counts the mails of services by their content
-	unknown    map[string]bool // the keys whose outcome the call has left or found unknown
-	ofServices []string        // keys
-	hl7        string          // see [Tracker.ExpectHL7]
-	hl7Targets []string        // the services that have started an HL7 target
-	corrected  int             // counts the mails that a correction has started
-	ownMark    *odb.Once       // set if the call has created the mark of its correction
+	run           *MailRun
+	equal         map[string]int  // counts the mails of services by their content, and by their envelope
+	unknown       map[string]bool // the keys whose outcome the call has left or found unknown
+	ofServices    []string        // keys
+	input, edited string          // see [Tracker.inputDigests]
+	hl7           string          // see [Tracker.ExpectHL7]
+	hl7Targets    []string        // the services that have started an HL7 target
+	corrected     int             // counts the mails that a correction has started
+	ownMark       *odb.Once       // set if the call has created the mark of its correction
 }
 
 // hasForgotten reports whether a complete mail belongs to an earlier run with the same ID, whose progress has

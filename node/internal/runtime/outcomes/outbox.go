@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"signalbox.internal/odb"
@@ -71,6 +72,23 @@ func (b *outbox) get(key string) (odb.Once, bool) {
 		return p.To, true
 	}
 	return odb.Once{}, false
+}
+
+// withPrefix returns the pending records whose keys have a prefix. A deleted one has no state and no answer.
+func (b *outbox) withPrefix(prefix string) map[string]odb.Once {
+	b.lock()
+	defer b.mu.Unlock()
+	all := map[string]odb.Once{}
+	for key, p := range b.pending {
+		switch {
+		case !strings.HasPrefix(key, prefix):
+		case p.To.State == "":
+			all[key] = odb.Once{}
+		default:
+			all[key] = p.To
+		}
+	}
+	return all
 }
 
 // writes returns the pending records of device writes by key. A deleted one is empty.

@@ -196,6 +196,8 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 	switch {
 	case d.Mail != nil && d.Mail.HL7:
 		r.Kind = "hl7"
+	case d.Mail != nil && d.Mail.Asked:
+		r.Kind, r.Warning, r.Cause = "mail", mayRepeatWarning, base.NewCause(base.CauseMailMayRepeat)
 	case isMail(o.Key):
 		r.Kind = "mail"
 	case d.Shared:

@@ -34,8 +34,9 @@ type Tracker struct {
 	origin   string              // the identity in the keys of writes; set at the first one
 	content  string              // a digest of the message, if it has no ID
 
-	mails      trackedMails
-	firstWrite sync.Once // see [Tracker.markBeforeWrite]
+	mails        trackedMails
+	earlierMails earlierMails
+	firstWrite   sync.Once // see [Tracker.markBeforeWrite]
 
 	usedIDs     idSet    // of the runs and signals of this call
 	idsRecord   odb.Once // in which earlier attempts have stored theirs
