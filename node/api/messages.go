@@ -206,7 +206,7 @@ type Resent struct {
 	Resolved bool   `json:"resolved,omitempty" jsonschema:"the message had already succeeded or been discarded before this request"`
 	Warning  string `json:"warning,omitempty" jsonschema:"the resend repeats work or differs from the original call"`
 
-	MayRepeat bool `json:"may_repeat,omitempty" jsonschema:"the resend may repeat a delivered message, an unconfirmed device write that has no record, or a ctx.once operation whose result has expired; see warning"`
+	MayRepeat bool `json:"may_repeat,omitempty" jsonschema:"the resend may repeat a delivered message, a request whose response was lost, an unconfirmed device write that has no record, or a ctx.once operation whose result has expired; see warning"`
 
 	Delivered time.Time `json:"delivered,omitzero" jsonschema:"when the channel processed an identical message successfully; a resend delivers it a second time"`
 

@@ -99,6 +99,53 @@ func TestTodoCommandsCompleteMessages(t *testing.T) {
 	d.wantEffects(map[string]int{"lost": 1, "down": 2, "corrected": 1, "buggy": 1})
 }
 
+func TestTodoWarnsOfALostResponse(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	d := newTodoDesk(t, nodetest.Options{})
+	d.respond(map[string]int{"lost": dropConnection})
+	d.Apply("{kind: job, name: night, spec: {service: call, cron: '0 0 29 2 *', payload: {path: lost}}}")
+	run(t, "job", "run", "night", "--dir", d.Dir) // it fails
+	d.post("/call", `{"path": "lost"}`)
+	d.await("failed_messages resend call 2")
+	if out := d.signalbox("todo"); !strings.Contains(out, "may have arrived at partner, so check there first") {
+		t.Errorf("the list has no warning:\n%s", out)
+	}
+	_, out, warnings := run(t, "messages", "resend", "--service", "call", "--dry-run", "--dir", d.Dir)
+	if strings.Count(warnings, "may have arrived") != 2 {
+		t.Errorf("want a warning for each message:\n%s%s", out, warnings)
+	}
+	d.wantEffects(map[string]int{"lost": 2})
+
+	d.respond(nil)
+	for _, remains := range []bool{true, false} {
+		if out := d.signalbox("messages", "resend", "--service", "call", "--most", "1"); strings.Contains(out, "more messages match") != remains {
+			t.Errorf("a message remains: %t; got:\n%s", remains, out)
+		}
+	}
+	d.wantEffects(map[string]int{"lost": 4})
+}
+
+func TestTodoRemembersALostResponse(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	d := newTodoDesk(t, nodetest.Options{})
+	d.respond(map[string]int{"lost": dropConnection, "down": http.StatusInternalServerError})
+	d.write("twice/main.ts", `import { service } from "@signalbox/sdk";
+export default service({ name: "twice", handle(ctx) {
+  ctx.conn.http("partner").post(ctx.message!.attempt === 1 ? "/lost" : "/down", { json: {} });
+  throw new Error("declined");
+} });`)
+	d.signalbox("deploy", filepath.Join(d.folder, "twice"), "--wait")
+	d.Apply("{kind: channel, name: twice, spec: {method: POST, path: /twice, service: twice, async: true, attempts: 2, backoff: 10ms}}")
+	d.post("/twice", `{}`)
+	d.await("failed_messages resend twice 1")
+	d.wantEffects(map[string]int{"lost": 1})
+	if out := d.signalbox("todo"); !strings.Contains(out, "may have arrived at partner") {
+		t.Errorf("the list has no warning:\n%s", out)
+	}
+}
+
 func TestTodoCommandsCompleteJobRuns(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()

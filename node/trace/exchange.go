@@ -264,6 +264,24 @@ func (e *Exchange) Origin(f Fault) Fault {
 	return f
 }
 
+// FailedWith returns the connection of the first operation whose fault has a cause, or "".
+func (e *Exchange) FailedWith(cause string) (connection string) {
+	if e == nil {
+		return ""
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.Details == nil {
+		return ""
+	}
+	for i := range e.spans {
+		if e.spans[i].Fault.Cause == cause {
+			return e.spans[i].Name
+		}
+	}
+	return ""
+}
+
 // Spans returns what was noted, in the order of its beginning, and how many spans more there
 // were than are noted. It is for sinks, and ends with their call.
 func (e *Exchange) Spans() (noted []Span, missing int) {

@@ -3047,7 +3047,7 @@ export interface Resent {
   resolved?: boolean;
   /** the resend repeats work or differs from the original call */
   warning?: string;
-  /** the resend may repeat a delivered message, an unconfirmed device write that has no record, or a ctx.once operation whose result has expired; see warning */
+  /** the resend may repeat a delivered message, a request whose response was lost, an unconfirmed device write that has no record, or a ctx.once operation whose result has expired; see warning */
   may_repeat?: boolean;
   /** when the channel processed an identical message successfully; a resend delivers it a second time */
   delivered?: string;
@@ -7313,6 +7313,7 @@ export const CauseCode = {
   ConnectionRefused: "connection_refused",
   ConnectionLost: "connection_lost",
   NoResponse: "no_response",
+  ResponseLost: "response_lost",
   TLSNotOffered: "tls_not_offered",
   TLSUntrusted: "tls_untrusted",
   TLSWrongHost: "tls_wrong_host",
@@ -7361,6 +7362,7 @@ export const CauseCode = {
   RecipientRejected: "recipient_rejected",
   MailUnconfirmed: "mail_unconfirmed",
   MailNotAwaited: "mail_not_awaited",
+  MailMayRepeat: "mail_may_repeat",
   ConsentMissing: "consent_missing",
   ConsentRevoked: "consent_revoked",
   ConsentOutdated: "consent_outdated",

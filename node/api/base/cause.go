@@ -118,6 +118,7 @@ const (
 	CauseConnectionRefused   = "connection_refused"
 	CauseConnectionLost      = "connection_lost"
 	CauseNoResponse          = "no_response"
+	CauseResponseLost        = "response_lost" // a request that is not idempotent may have arrived
 	CauseTLSNotOffered       = "tls_not_offered"
 	CauseTLSUntrusted        = "tls_untrusted"
 	CauseTLSWrongHost        = "tls_wrong_host"

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire/todo"
@@ -201,6 +202,9 @@ func failureChoices(item todo.TodoItem) []choice {
 }
 
 func resendAdvice(item todo.TodoItem) string {
+	if cause := item.Failure.Sample.Diagnosis; cause.Is(base.CauseResponseLost) {
+		return "the request may have arrived at " + cause.Params["connection"] + ", so check there first; if it has not:"
+	}
 	if item.Failure.Sample.Transport == "tcp" {
 		return "once the cause is removed (this skips HL7 messages that were already delivered):"
 	}

@@ -172,6 +172,9 @@ type Failure struct {
 	Outgoing []string    `json:"-"`
 	Keys     []trace.Key `json:"-"`
 
+	// ResponseLost is a connection at which a request of any attempt may have arrived without a response.
+	ResponseLost string `json:"-"`
+
 	// Pauses is the channel's pause_after if this dead letter pauses the channel, and otherwise 0.
 	Pauses int `json:"-"`
 }

@@ -110,7 +110,7 @@ export const messages = {
   'resend.progress': 'Wird erneut gesendet … {done} von {n}',
   'resend.refused': '{n} abgewiesen.',
   'resend.repeats': { one: '{n} Nachricht wurde bereits verarbeitet oder verworfen.', other: '{n} Nachrichten wurden bereits verarbeitet oder verworfen.' },
-  'resend.repeats.help': 'Eine Wiederholung ruft den Dienst erneut auf und kann seine Arbeit doppelt ausführen.',
+  'resend.repeats.help': 'Eine Wiederholung ruft den Dienst erneut auf und kann seine Arbeit doppelt ausführen. Prüfen Sie zuerst das Zielsystem.',
   'resend.repeats.possible': { one: '{n} Nachricht wurde möglicherweise bereits ganz oder teilweise zugestellt.', other: '{n} Nachrichten wurden möglicherweise bereits ganz oder teilweise zugestellt.' },
   'resend.running': 'Senden…',
   'resend.skipped': { one: '{n} lässt sich nicht senden.', other: '{n} lassen sich nicht senden.' },

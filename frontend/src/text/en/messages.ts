@@ -109,7 +109,7 @@ export const messages = {
   'resend.progress': 'Resending… {done} of {n}',
   'resend.refused': '{n} rejected.',
   'resend.repeats': { one: '{n} message has already succeeded or been discarded.', other: '{n} messages have already succeeded or been discarded.' },
-  'resend.repeats.help': 'Resending calls the service again and may duplicate its side effects.',
+  'resend.repeats.help': 'Resending calls the service again and may duplicate its side effects. Check the remote system first.',
   'resend.repeats.possible': { one: '{n} message may already have been delivered, in whole or in part.', other: '{n} messages may already have been delivered, in whole or in part.' },
   'resend.running': 'Sending…',
   'resend.skipped': { one: '{n} cannot be sent.', other: '{n} cannot be sent.' },

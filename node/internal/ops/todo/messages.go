@@ -132,6 +132,8 @@ func actionFor(m api.Message) string {
 		return todowire.ActionFix
 	case m.Diagnosis.Is(base.CauseConnectionReadOnly): // a setting must change, not the code
 		return todowire.ActionResend
+	case m.Diagnosis.Is(base.CauseResponseLost): // also if the service has thrown an error of its own
+		return todowire.ActionResend
 	case slices.Contains(inCode, m.Code):
 		return todowire.ActionFix
 	case slices.Contains(inData, m.Status):

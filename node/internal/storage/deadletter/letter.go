@@ -50,6 +50,9 @@ type Letter struct {
 	HasBody   bool     `json:"has_body"`           // false for an oversized message whose source withheld it
 	Parts     int      `json:"parts,omitempty"`    // additional rows that hold the rest of a large message
 
+	// ResponseLost is a connection at which a request of any attempt or resend may have arrived without a response.
+	ResponseLost string `json:"response_lost,omitempty"`
+
 	// FormerChannel is the channel's name when the message failed, if it has been renamed since.
 	FormerChannel string `json:"former_channel,omitempty"`
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/trace"
@@ -57,6 +58,9 @@ func MessageOfLetter(d deadletter.Letter) api.Message {
 	m := recordOfDeadLetter(d).toAPI(d.Node, d.Key)
 	m.Phases = nil // a dead letter has no timings
 	m.Orphaned = d.Orphaned && d.Record == nil
+	if d.ResponseLost != "" {
+		m.Diagnosis = base.NewCause(base.CauseResponseLost, "connection", d.ResponseLost)
+	}
 	return m
 }
 

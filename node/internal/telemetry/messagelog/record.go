@@ -178,8 +178,13 @@ func (s *summary) errorOrigin(parent int) *storedSpan {
 }
 
 // diagnosis returns the cause of the connection's error with which the message has failed. It returns nil
-// if the service has handled that error and failed with another.
+// if the service has handled that error and failed with another, unless a resend would repeat a request whose
+// response was lost.
 func (s *summary) diagnosis() *base.Cause {
+	isLost := func(e storedSpan) bool { return e.Cause == base.CauseResponseLost }
+	if i := slices.IndexFunc(s.Spans, isLost); i >= 0 && s.Code != "" {
+		return base.NewCause(base.CauseResponseLost, "connection", s.Spans[i].Name)
+	}
 	for _, e := range slices.Backward(s.Spans) {
 		if e.Kind != string(trace.Outgoing) || e.Code == "" {
 			continue

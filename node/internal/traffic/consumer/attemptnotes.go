@@ -1,12 +1,15 @@
 package consumer
 
 import (
+	"cmp"
 	"encoding/json"
 	"net/http"
 
 	"github.com/tidwall/gjson"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -18,6 +21,8 @@ type sendHistory struct {
 	started     bool
 	maybeSent   string // the failure of the last attempt that may have reached the remote system
 	busyRetries int
+
+	responseLost string // see [connector.Failure.ResponseLost]
 }
 
 // detailOf returns a member of an error's details, which are JSON if they come from a runtime.
@@ -46,6 +51,11 @@ func (h *sendHistory) explain(e *service.Error, attempt int) *service.Error {
 	noted := *e
 	noted.Message = "an earlier attempt may have delivered the message (" + h.maybeSent + "); last attempt: " + e.Message
 	return &noted
+}
+
+// noteLostResponse remembers a request of an attempt that may have arrived. e can be nil.
+func (h *sendHistory) noteLostResponse(e *trace.Exchange) {
+	h.responseLost = cmp.Or(e.FailedWith(base.CauseResponseLost), h.responseLost)
 }
 
 // excuses reports whether an attempt does not count, because it only waited for a busy connection.

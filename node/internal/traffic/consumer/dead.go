@@ -50,6 +50,7 @@ func (cr *channelRunner) reportDead(failure connector.Failure, callErr *service.
 func (p *processor) storeDeadLetter(ctx context.Context, failure connector.Failure) (stored bool) {
 	defer p.clearWaiting()
 	failure = withTrace(failure, p.lastTrace)
+	failure.ResponseLost = p.sends.responseLost
 	if !mayBeOvertaken(failure) {
 		failure.Pauses = p.countDeadLetter()
 		defer func() { p.commitDeadLetterCount(failure.Pauses, stored) }()

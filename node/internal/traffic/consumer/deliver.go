@@ -333,6 +333,7 @@ func (p *processor) attempt(ctx context.Context, ticket *throttle.Ticket) {
 		return
 	}
 	p.outages, p.serviceRan = suspectedOutages(c.TakeOutages(), p.callErr), c.Begun()
+	p.sends.noteLostResponse(exchange)
 	explained := p.callErr.Explained()
 	located := p.sequence.addLocation(p.sends.explain(explained, p.message.Attempt))
 	if exchange != nil && (c.Message.Batch != nil || located != explained) {

@@ -173,6 +173,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 func noteFailedResend(c *deadletter.Claim, r *resend, out api.Resent) {
 	if c.Record == nil {
 		c.Attempts, c.Status, c.Error, c.Code, c.Location = c.Attempts+1, out.Status, out.Error, r.callErr.Code, r.callErr.Place
+		c.ResponseLost = cmp.Or(r.responseLost, c.ResponseLost)
 		return
 	}
 	// It remains a rejected record, whatever has failed now.

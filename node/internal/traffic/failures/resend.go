@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
@@ -177,6 +178,10 @@ func (f *Manager) checkRepeats(ctx context.Context, m api.Message, req actionReq
 		if warning != "" {
 			warnings = append(warnings, warning)
 		}
+	}
+	if m.Diagnosis.Is(base.CauseResponseLost) {
+		out.MayRepeat = true
+		warnings = append(warnings, "its request to "+m.Diagnosis.Params["connection"]+" got no response, but may have arrived; check there, because a resend repeats it")
 	}
 	if f.cfg.CheckResend == nil {
 		return warnings, nil

@@ -71,6 +71,7 @@ type resend struct {
 	consumerNode *member.View // the other node that has the source, if any
 	deliver      Deliver      // set for a dead letter
 	callErr      trace.Fault  // the error of the last call
+	responseLost string       // see [connector.Failure.ResponseLost]
 	warnings     []string
 
 	correction *trace.Correction // nil unless the input was edited
@@ -163,7 +164,9 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, inputEr
 	}
 	r.call.Exchange, r.call.RepeatID = e, r.CID
 	if inputErr == nil {
-		return invoker.Invoke(ctx, r.call)
+		reply, err := invoker.Invoke(ctx, r.call)
+		r.responseLost = e.FailedWith(base.CauseResponseLost)
+		return reply, err
 	}
 	if e != nil {
 		e.Fault = service.AsError(inputErr).Fault()

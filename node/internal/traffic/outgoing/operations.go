@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/traffic/throttle"
@@ -123,7 +124,11 @@ func (m *Manager) runOnce(ctx context.Context, op *operation, call *service.Call
 	}
 	e := service.AsError(err)
 	m.metrics.observe(c, time.Since(start), e, len(raw), result)
-	call.Exchange.End(span, faultOf(e))
+	fault := faultOf(e)
+	if isResponseLost(call, op.name, raw, e) {
+		fault.Cause = base.CauseResponseLost
+	}
+	call.Exchange.End(span, fault)
 	recordOutage(call, name, err)
 	if seen, ok := errors.AsType[*connector.Seen](err); ok {
 		c.see(&connector.Seen{Err: call.MaskError(seen.Err), Down: seen.Down})
