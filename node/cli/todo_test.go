@@ -126,6 +126,23 @@ func TestTodoWarnsOfALostResponse(t *testing.T) {
 	d.wantEffects(map[string]int{"lost": 4})
 }
 
+func TestTodoResendOfOneMessageLeavesNone(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	d := newTodoDesk(t, nodetest.Options{})
+	d.respond(map[string]int{"down": http.StatusInternalServerError})
+	d.Apply("{kind: job, name: night, spec: {service: call, cron: '0 0 29 2 *', payload: {path: down}}}")
+	run(t, "job", "run", "night", "--dir", d.Dir) // it fails
+	d.post("/buggy", `{}`)                        // a later failure with another cause
+	d.await("failed_messages resend call 1", "failed_messages fix buggy 1")
+	d.respond(nil)
+	cause := strings.Fields(d.printed("resend call", "messages resend --cause")[0])[4]
+	if out := d.signalbox("messages", "resend", "--cause", cause, "--most", "1"); strings.Contains(out, "more messages match") {
+		t.Errorf("no message remains, but got:\n%s", out)
+	}
+	d.wantEffects(map[string]int{"down": 1})
+}
+
 func TestTodoRemembersALostResponse(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
