@@ -97,7 +97,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 		_, _ = l.admitEncryption(ctx)                                 // the outbox needs the result when the ODB is unavailable
 		_, _ = admitOnce(ctx, &l.encryptsResults, l.cfg.AdmitResults) // likewise
 		_ = l.admitMails(ctx)                                         // likewise
-		_, _ = l.admitMailGroups(ctx)                                 // likewise
+		_ = l.admitMailGroups(ctx)                                    // likewise
 		l.outbox.flush(func(c odb.OnceChange) error { return l.change(ctx, c) })
 		backoff.Sleep(ctx, time.Second)
 	}

@@ -133,10 +133,10 @@ func (t *Tracker) readMail(ctx context.Context, key string, run *MailRun) (o odb
 		if err := l.admitMails(ctx); err != nil {
 			return err
 		}
-		_, err := l.admitMailGroups(ctx)
-		if err != nil {
+		if err := l.admitMailGroups(ctx); err != nil {
 			return err
 		}
+		var err error
 		o, err = l.read(ctx, key)
 		return err
 	})
@@ -157,11 +157,12 @@ func (l *Ledger) admitMails(ctx context.Context) error {
 	return err
 }
 
-func (l *Ledger) admitMailGroups(ctx context.Context) (bool, error) {
+func (l *Ledger) admitMailGroups(ctx context.Context) error {
 	if l.cfg.AdmitMailGroups == nil {
-		return false, nil
+		return nil
 	}
-	return admitOnce(ctx, &l.groupsMails, l.cfg.AdmitMailGroups)
+	_, err := admitOnce(ctx, &l.groupsMails, l.cfg.AdmitMailGroups)
+	return err
 }
 
 // awaitMail adds the call's message to a mail whose outcome is unknown, and returns the error for the call.
