@@ -241,6 +241,9 @@ func TestPinsSurviveFilesThatOmitThem(t *testing.T) {
 			t.Errorf("the file of %s changes it", key)
 		}
 	}
+	if got := changed(map[string]string{"channel/on-disk": former["channel/all-nodes"][0]}); len(got) > 0 {
+		t.Error("a file without a buffer has removed the choice of the disk buffer")
+	}
 	for key, spec := range map[string]string{
 		"security/chosen": former["security/any"][0], // a value that a user has written is no pin
 		"security/any":    `{"type":"jwt","jwks_url":"https://a.example","audience":[]}`,

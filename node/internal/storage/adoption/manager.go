@@ -98,12 +98,15 @@ func (m *Manager) Undecided(ctx context.Context, snap *odb.Snapshot) ([]Setting,
 	return append(all, brokenRules(in)...), nil
 }
 
-// RetainPins adds to documents the pins of snap whose fields they omit, and repeats its rewrites, so
-// that a file of an earlier release still changes nothing.
+// RetainPins adds to documents the pins of snap whose fields they omit. It also repeats its rewrites
+// and its choices of a disk buffer, so that a file of an earlier release still changes nothing.
 func (m *Manager) RetainPins(ctx context.Context, snap *odb.Snapshot, docs []odb.Document) error {
 	var listed map[string]string
 	for i, doc := range docs {
 		current, _ := snap.Get(doc.Kind, odb.CleanName(doc.Name))
+		if has(current.Spec, bufferField, onDisk) && lacksBufferChoice(doc.Spec) { // it means the same as the default
+			docs[i].Spec = with(doc.Spec, bufferField, onDisk)
+		}
 		if withNames := weekdaysByName(doc.Kind, doc.Spec); withNames != "" && withNames == text(current.Spec, "cron") {
 			docs[i].Spec = with(doc.Spec, "cron", strconv.Quote(withNames))
 		}

@@ -50,9 +50,7 @@ var rules = []rule{
 		code: codeBufferChoice, kind: "channel", field: bufferField, safe: onDisk, inClusters: true,
 		reason: "in a cluster, acknowledged messages would be lost with the host that buffers them; " +
 			"set nodes=NAME or readings.buffer=disk to accept that, or readings.buffer=memory to leave them at the broker",
-		isBrokenBy: func(spec json.RawMessage) bool {
-			return text(spec, "transport") == "mqtt" && omits(spec, bufferField) && onAllNodes(spec)
-		},
+		isBrokenBy: lacksBufferChoice,
 	},
 	{
 		code: codeSharedLine, kind: "outgoing", field: "modbus.serial.node", inClusters: true,
@@ -80,6 +78,10 @@ var rules = []rule{
 		reason:     "params.max_age is only a request, which a user can remove; set max_age to enforce it",
 		isBrokenBy: func(spec json.RawMessage) bool { return text(spec, "params.max_age") != "" && omits(spec, "max_age") },
 	},
+}
+
+func lacksBufferChoice(channel json.RawMessage) bool {
+	return text(channel, "transport") == "mqtt" && omits(channel, bufferField) && onAllNodes(channel)
 }
 
 // rulesBrokenBy returns the rules that a definition breaks on its own. A disabled definition breaks
