@@ -18,7 +18,8 @@ test.each([
 test.each([
   ['../node/internal/ops/demo/install.go', 'install the demo'],
   ['../node/internal/ops/demo/install.go', "configure the demo's connections"],
-  ['../node/internal/runtime/deploy/deployer.go', 'register the compiled-in services'],
+  ['../node/internal/runtime/deploy/compiled.go', 'register the compiled-in services'],
+  ['../node/internal/storage/adoption/migrate.go', 'retain settings whose defaults have changed'],
   ['../node/internal/ops/keysync/replacedriver.go', 'replace keys: re-encrypt all secrets'],
 ])('%s: "%s" is translated unless a user wrote it', (file, reason) => {
   expect(readFileSync(file, 'utf8')).toContain(`"${reason}"`)

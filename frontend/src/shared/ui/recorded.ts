@@ -26,6 +26,7 @@ export function originLabel(origin = ''): string {
 const reasons = new Map<string, Key>([
   ["configure the demo's connections", 'recorded.reason.connections'], ['install the demo', 'recorded.reason.demo'],
   ['register the compiled-in services', 'recorded.reason.builtIn'], ['replace keys: re-encrypt all secrets', 'recorded.reason.keys'],
+  ['retain settings whose defaults have changed', 'recorded.reason.pins'],
 ])
 
 /** What a promotion appends to its name, to find its revision after a lost response. */

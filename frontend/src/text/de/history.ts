@@ -60,6 +60,7 @@ export const history = {
   'recorded.reason.demo': 'Demo installiert',
   'recorded.reason.discard': 'Lokale Änderungen verworfen',
   'recorded.reason.keys': 'Schlüssel ersetzt und alle Geheimnisse neu verschlüsselt',
+  'recorded.reason.pins': 'Einstellungen mit geändertem Standard beibehalten',
   'recorded.reason.revert': 'Rücknahme von „{name}“',
   'recorded.reason.rollback': 'Zurücksetzen von „{name}“',
   'recorded.run': 'Lauf {id} ({workflow})',

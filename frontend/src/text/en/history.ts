@@ -59,6 +59,7 @@ export const history = {
   'recorded.reason.demo': 'Demo installed',
   'recorded.reason.discard': 'Local changes discarded',
   'recorded.reason.keys': 'Keys replaced and all secrets re-encrypted',
+  'recorded.reason.pins': 'Retain settings whose defaults have changed',
   'recorded.reason.revert': 'Revert of “{name}”',
   'recorded.reason.rollback': 'Rollback of “{name}”',
   'recorded.run': 'Run {id} ({workflow})',
