@@ -3,6 +3,7 @@ package operations_test
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -50,9 +51,12 @@ spec: {type: oauth2, token_url: "https://%[3]s/token", client_id: a, client_secr
 
 // A restart is planned, but the next stop of the same node is not.
 func TestPlannedRestart(t *testing.T) {
-	first := startHealthNode(t, nodetest.Options{Supervised: true})
+	log := &testkit.Buffer{}
+	first := startHealthNode(t, nodetest.Options{Supervised: true, Log: log})
 	second := join(t, first, "second")[1]
 	expect(t, second, client.HealthOK)
+	inSync := regexp.MustCompile(`in-sync set of the embedded Redis recorded.*members\W+[\w-]{16,}[ ",]+[\w-]{16,}`) // two node IDs
+	testkit.Eventually(t, "the second node can take over Redis", func() bool { return inSync.MatchString(log.String()) })
 	if err := errors.Join(first.Restart(), first.Ended(testkit.Patience)); !errors.Is(err, node.ErrRestart) {
 		t.Fatal(err)
 	}
