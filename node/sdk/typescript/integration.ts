@@ -29,4 +29,6 @@ export type * from "./src/integration/types";
 export * from "./src/integration/convert";
 
 /** The value for `Integration.sdkLevel`. An earlier SDK lacks it, so it rejects the package instead of ignoring settings. */
+export const sdkLevel3 = 3;
+/** The value in code that release 1.0 generated. */
 export const sdkLevel2 = 2;

@@ -32,6 +32,10 @@ const (
 	testFile        = "src/main.test.ts"
 )
 
+// sdkLevel is a constant of this release's SDK. All generated code imports it, so it is deployed only after a
+// completed upgrade, and a node of an earlier release cannot compile it.
+const sdkLevel = "sdkLevel3"
+
 // CodeFiles lists the generated source files. It is read-only.
 var CodeFiles = []string{integrationFile, mainFile, testFile}
 
@@ -156,10 +160,8 @@ func (g *generator) integrationCode() string {
 	if len(g.uses) > 0 {
 		o.set("uses", arrow("ctx", array(g.uses)))
 	}
-	if g.needsLevelTwo(g.source(o.String())) {
-		g.imports[levelTwo] = true
-		o.set("sdkLevel", levelTwo)
-	}
+	g.imports[sdkLevel] = true
+	o.set("sdkLevel", sdkLevel)
 	return g.source("export const integration: " + g.importType("Integration") + " = " + o.String() + ";\n")
 }
 

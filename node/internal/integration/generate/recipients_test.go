@@ -2,7 +2,6 @@ package generate
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"signalbox.internal/node/internal/integration/model"
@@ -32,12 +31,5 @@ func TestRecipientOutsideOfGroup(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s, %s: got a warning at %q, want %q", c.steps, c.recipients, got, c.want)
 		}
-	}
-}
-
-func TestDateOfMailNeedsLevelTwo(t *testing.T) {
-	code := codeOf(t, "source: {channel: {transport: imap, connection: c}}\ntargets: [{name: m, connection: c, mail: {to: a@example.com, subject: '{$meta.date|yyyy}'}}]")
-	if !strings.Contains(code, "sdkLevel: ") {
-		t.Errorf("got the code\n%s\nwant sdkLevel", code)
 	}
 }

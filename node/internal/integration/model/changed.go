@@ -6,7 +6,7 @@ type Changed struct {
 	Key     []string `json:"key,omitempty"`     // paths; without any, a record is compared with the previous one
 	Compare []string `json:"compare,omitempty"` // paths; default: all fields
 
-	ForgetAfter string `json:"forget_after,omitempty" level:"2"` // a duration since the last change of a key; default: never
+	ForgetAfter string `json:"forget_after,omitempty"` // a duration since the last change of a key; default: never
 }
 
 // ChangedStep returns the model's step [Changed], or nil.

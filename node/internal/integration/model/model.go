@@ -105,7 +105,7 @@ type Step struct {
 	Compute *Value     `json:"compute,omitempty"`
 	Lookup  *Lookup    `json:"lookup,omitempty"`
 	Group   *Group     `json:"group,omitempty"`
-	Changed *Changed   `json:"changed,omitempty" level:"2"`
+	Changed *Changed   `json:"changed,omitempty"`
 }
 
 // Lookup finds one row with Table, Query or Request.

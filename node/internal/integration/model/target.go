@@ -16,11 +16,11 @@ type Target struct {
 	File    *Output  `json:"file,omitempty"`
 	Mail    *Mail    `json:"mail,omitempty"`
 	Publish *Publish `json:"publish,omitempty"`
-	HL7     *HL7     `json:"hl7,omitempty" level:"2"`
+	HL7     *HL7     `json:"hl7,omitempty"`
 
 	// Queue stores the results in a queue of the target's own, which delivers them in order. If it is absent, the target
 	// has none, and the editor may propose one.
-	Queue        *bool          `json:"queue,omitempty" level:"2"`
+	Queue        *bool          `json:"queue,omitempty"`
 	OnReject     string         `json:"on_reject,omitempty"`     // of a queue: continue (the default) or stop
 	QueueName    string         `json:"queue_name,omitempty"`    // default: Name; a renamed target retains its queue with it
 	QueueChannel map[string]any `json:"queue_channel,omitempty"` // the queue's channel, without the settings that are generated
@@ -30,9 +30,9 @@ type Target struct {
 	Fields    []Field `json:"fields,omitempty"`
 
 	// These apply to HTTP and SOAP.
-	Response        string     `json:"response,omitempty" level:"2"`         // later targets read the response as $NAME; with Each, in each element
-	ResponseExample string     `json:"response_example,omitempty" level:"2"` // a JSON or XML document that stands for the response in a preview
-	SuccessWhen     *Condition `json:"success_when,omitempty" level:"2"`     // on the fields of the response; any other response rejects the record
+	Response        string     `json:"response,omitempty"`         // later targets read the response as $NAME; with Each, in each element
+	ResponseExample string     `json:"response_example,omitempty"` // a JSON or XML document that stands for the response in a preview
+	SuccessWhen     *Condition `json:"success_when,omitempty"`     // on the fields of the response; any other response rejects the record
 }
 
 // SQL writes rows. Adjacent targets with the same connection share a transaction; see also [Model.Order].
@@ -47,9 +47,9 @@ type SQL struct {
 	Create bool     `json:"create,omitempty"` // creates the table if it does not exist
 
 	// OnEmpty is what an empty value does in an upsert or update: retain the stored value, or erase it (the default).
-	OnEmpty string `json:"on_empty,omitempty" level:"2"`
+	OnEmpty string `json:"on_empty,omitempty"`
 	// MaxRemoved is the percentage of its rows that a mirror removes without a confirmation; default 50.
-	MaxRemoved *int `json:"max_removed,omitempty" level:"2"`
+	MaxRemoved *int `json:"max_removed,omitempty"`
 }
 
 // HTTP sends one request per result.
@@ -60,7 +60,7 @@ type HTTP struct {
 	Operation string `json:"operation,omitempty"` // its ID in an OpenAPI document
 
 	// ErrorResponse is reject or accept (the default). It applies to a 2xx response whose body reports an error.
-	ErrorResponse string `json:"error_response,omitempty" level:"2"`
+	ErrorResponse string `json:"error_response,omitempty"`
 }
 
 // SOAP calls an operation once per result.
@@ -82,9 +82,9 @@ type Output struct {
 
 	Drop []string `json:"drop,omitempty"` // for the format hl7, as in [HL7]
 
-	For     string `json:"for,omitempty" level:"2"`      // of CSV: program (exact values) or spreadsheet (no formulas, and a byte order mark)
-	Header  *bool  `json:"header,omitempty" level:"2"`   // of CSV; default: true
-	LineEnd string `json:"line_end,omitempty" level:"2"` // of CSV: lf or crlf; default: crlf for a spreadsheet, otherwise lf
+	For     string `json:"for,omitempty"`      // of CSV: program (exact values) or spreadsheet (no formulas, and a byte order mark)
+	Header  *bool  `json:"header,omitempty"`   // of CSV; default: true
+	LineEnd string `json:"line_end,omitempty"` // of CSV: lf or crlf; default: crlf for a spreadsheet, otherwise lf
 }
 
 // PGP names the keys for a file.
@@ -102,7 +102,7 @@ type Mail struct {
 	Text       string   `json:"text,omitempty"`
 	Attachment *Output  `json:"attachment,omitempty"`
 
-	Table *MailTable `json:"table,omitempty" level:"2"` // instead of Attachment
+	Table *MailTable `json:"table,omitempty"` // instead of Attachment
 }
 
 // MailTable shows the target's results below the text of a mail. Its columns are the target's fields.

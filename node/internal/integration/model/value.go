@@ -9,8 +9,8 @@ type Value struct {
 	Args       []Value `json:"args,omitempty"`
 	Expression string  `json:"expression,omitempty"` // TypeScript, with record, item and meta
 
-	If         *Condition  `json:"if,omitempty"`             // for the Op if, which selects the first or the second argument
-	Each       string      `json:"each,omitempty" level:"2"` // for the Op join, the path of a list; its texts are repeated for each element
+	If         *Condition  `json:"if,omitempty"`   // for the Op if, which selects the first or the second argument
+	Each       string      `json:"each,omitempty"` // for the Op join, the path of a list; its texts are repeated for each element
 	Dictionary *Dictionary `json:"dictionary,omitempty"`
 	Default    string      `json:"default,omitempty"` // replaces an empty value; in plain notation
 	Read       string      `json:"read,omitempty"`    // decimal mark or date pattern, instead of the source's
@@ -38,7 +38,7 @@ type Condition struct {
 	Other  string   `json:"other,omitempty"`  // a path, instead of Value
 	Type   string   `json:"type,omitempty"`   // default: the field's
 
-	IgnoreCase bool `json:"ignore_case,omitempty" level:"2"` // of text
+	IgnoreCase bool `json:"ignore_case,omitempty"` // of text
 }
 
 // Field is a value that a target accepts. It is mapped if Value is set.

@@ -45,6 +45,7 @@ var (
 	importsIntegration = regexp.MustCompile(`\b(from|import|require)[\s(]*["']@signalbox/sdk/integration["']`)
 	setsListedOrder    = regexp.MustCompile(`\border:\s*["']listed["']`)
 	setsLevelTwo       = regexp.MustCompile(`\bsdkLevel2\b`)
+	setsLevelThree     = regexp.MustCompile(`\bsdkLevel3\b`)
 )
 
 // AdmitImports calls admit, unless that is nil, if a package imports the integration module, which older nodes lack.
@@ -64,6 +65,8 @@ func AdmitImports(ctx context.Context, sources []Source, admit func(ctx context.
 
 func (s Source) integrationLevel() int {
 	switch {
+	case s.codeMatches(setsLevelThree):
+		return 3
 	case s.codeMatches(setsLevelTwo):
 		return 2
 	case s.codeMatches(setsListedOrder):

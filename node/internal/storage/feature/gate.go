@@ -89,15 +89,17 @@ func (g Gate) AdmitScheduledMute(ctx context.Context) error {
 }
 
 // AdmitIntegrations is like [Gate.Admit], for deploying or pausing an integration. Its level says what an older
-// node would ignore or fail to load: 1 is the listed order, and 2 the blocks of [builderLevelTwo].
+// node would ignore or fail to load: 1 is the listed order, 2 the blocks of [builderLevelTwo], and 3 this release's code.
 func (g Gate) AdmitIntegrations(ctx context.Context, level int) error {
 	switch level {
 	case 0:
 		return g.Require(ctx, integrations, "the request")
 	case 1:
 		return g.Require(ctx, listedOrder, "the integration")
+	case 2:
+		return g.Require(ctx, builderLevelTwo, "the integration")
 	}
-	return g.Require(ctx, builderLevelTwo, "the integration")
+	return g.Require(ctx, SafeDefaults, "the integration")
 }
 
 // AdmitWorkflows is like [Gate.Admit], for deploying a package with workflows. An older node cannot load one

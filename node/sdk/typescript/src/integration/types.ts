@@ -265,8 +265,8 @@ export interface Integration {
   uses?: (ctx: Ctx) => unknown;
   onInvalid?: "reject" | "fail";
   onEmpty?: "skip" | "write" | "fail";
-  /** It needs a newer SDK than the first releases of the builder have, so it is deployed only after every node is upgraded. */
-  sdkLevel?: 2;
+  /** The SDK that the code was generated for. It is deployed only when every node has that SDK. */
+  sdkLevel?: 2 | 3;
 }
 
 /** The source's records by outcome: read = written + skipped + rejected. */
