@@ -51,6 +51,7 @@ type Config struct {
 type Ledger struct {
 	cfg        Config
 	outbox     outbox
+	changes    groupCommit
 	snapshot   atomic.Pointer[odb.Snapshot]
 	hasDevices atomic.Bool
 	hasSMTP    atomic.Bool
@@ -68,7 +69,9 @@ type Ledger struct {
 // New returns a ledger.
 func New(cfg Config) *Ledger {
 	cfg.Log = cfg.Log.With("component", "outcomes")
-	return &Ledger{cfg: cfg, outbox: outbox{dir: cfg.Dir, log: cfg.Log}}
+	l := &Ledger{cfg: cfg, outbox: outbox{dir: cfg.Dir, log: cfg.Log}}
+	l.changes.store, l.changes.turn = l.change, make(chan struct{}, 1)
+	return l
 }
 
 // Apply follows the configuration.
@@ -149,7 +152,7 @@ func (l *Ledger) briefly(ctx context.Context, request func(context.Context) erro
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), odbWait)
 	defer cancel()
 	err := request(ctx)
-	if err != nil && odb.KindOf(err) != odb.Conflict && odb.KindOf(err) != odb.Invalid {
+	if err != nil && !isRejection(err) {
 		l.bypassODB.Store(true)
 	}
 	return err
@@ -171,7 +174,7 @@ func (l *Ledger) lookUp(ctx context.Context, key string) odb.Once {
 // means that the ODB does not have the record.
 func (l *Ledger) put(ctx context.Context, c odb.OnceChange, isNew bool) bool {
 	if _, local := l.outbox.get(c.To.Key); !local && !l.bypassODB.Load() {
-		err := l.briefly(ctx, func(ctx context.Context) error { return l.change(ctx, c) })
+		err := l.briefly(ctx, func(ctx context.Context) error { return l.changes.commit(ctx, c) })
 		if err == nil || odb.KindOf(err) == odb.Conflict {
 			return err == nil
 		}
