@@ -22,10 +22,13 @@ func HashMessageID(topic, id string) string {
 }
 
 // HashDigest returns the hashes that are stored together with an ID's hash if its publication has a digest: one
-// that is the same for every digest, and one for this digest.
+// that is the same for every digest, and one for this digest. They start like the ID's hash, so that all three
+// rows are on one page of the index.
 func HashDigest(idHash, digest string) (hasDigest, thisDigest string) {
 	const namespace = "\x00digest" // not a valid topic
-	return HashMessageID(namespace, idHash), HashMessageID(namespace, idHash+digest)
+	const shared = 8
+	near := func(text string) string { return idHash[:shared] + HashMessageID(namespace, text)[shared:] }
+	return near(idHash), near(idHash + digest)
 }
 
 // FindMessageIDs returns the expiry times of the hashes that are stored and have not expired.
