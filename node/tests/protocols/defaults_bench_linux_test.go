@@ -165,8 +165,8 @@ func TestCostOfSafeDefaults(t *testing.T) {
 		{"request that calls an API", posting("/call"), 8000, 0.8},
 		{"HL7 relay", (*releaseNode).relayMessages, 4000, 0.8},
 		{"small files", (*releaseNode).deliverFiles, 1000, 0.8},
-		{"request that sends a mail", posting("/mail"), 800, 0.2},
-		{"request that sends a TCP message without a reply", posting("/push"), 2000, 0.1},
+		{"request that sends a mail", posting("/mail"), 800, 0.3},
+		{"request that sends a TCP message without a reply", posting("/push"), 2000, 0.2},
 		{"asynchronous request with a key", posting("/async"), 3200, 0.7},
 	} {
 		rateOf := func(n *releaseNode) func() float64 {
