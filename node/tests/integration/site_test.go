@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/wire/integrations"
 )
@@ -119,17 +120,23 @@ func (s *site) deploy(file string, replacements ...string) {
 		m.Source.Channel["connection"], s.in = m.Name, filepath.Join(s.Dir, "files", m.Name)
 		s.Apply(fmt.Sprintf("{kind: outgoing, name: %s, spec: {type: folder, folder: {root: %[1]s}}}", m.Name))
 	}
+	s.deployModel(m)
+}
+
+// deployModel does what the commands generate, deploy and apply do.
+func (s *site) deployModel(m model.Model) {
+	s.t.Helper()
 	result := generate.Generate(m)
 	if !generate.Valid(result.Problems) {
-		s.t.Fatalf("%s is invalid: %+v", file, result.Problems)
+		s.t.Fatalf("%s is invalid: %+v", m.Name, result.Problems)
 	}
 	files := map[string][]byte{}
 	for path, text := range result.Files {
 		files[path] = []byte(text)
 	}
-	_, err = s.API.Deploy(s.t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage(m.Name, files)}})
+	_, err := s.API.Deploy(s.t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage(m.Name, files)}})
 	s.must(err)
-	for _, d := range result.Definitions {
+	for _, d := range slices.Concat(result.Queues, result.Definitions) {
 		text, err := json.Marshal(map[string]any{"kind": d.Kind, "name": d.Name, "spec": d.Spec})
 		s.must(err)
 		s.Apply(string(text))

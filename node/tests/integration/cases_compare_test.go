@@ -1,0 +1,259 @@
+package integration_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/connector/mail"
+	"signalbox.internal/node/internal/connector/mail/mailtest"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/todo"
+)
+
+// matchesText reports whether got equals want, in which ${any} stands for any text within a line.
+func matchesText(got, want string) bool {
+	literal, rest, hasWildcard := strings.Cut(want, "${any}")
+	got, found := strings.CutPrefix(got, literal)
+	if !found || !hasWildcard {
+		return found && got == ""
+	}
+	for ; !matchesText(got, rest); got = got[1:] {
+		if got == "" || got[0] == '\n' {
+			return false
+		}
+	}
+	return true
+}
+
+// matchInAnyOrder reports whether each element of got has its own in want, and the reverse.
+func matchInAnyOrder[G, W any](got []G, want []W, matches func(G, W) bool) bool {
+	left := slices.Clone(got)
+	for _, w := range want {
+		i := slices.IndexFunc(left, func(g G) bool { return matches(g, w) })
+		if i < 0 {
+			return false
+		}
+		left = slices.Delete(left, i, i+1)
+	}
+	return len(left) == 0
+}
+
+func containsAll(text string, parts []string) bool {
+	return !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(text, part) })
+}
+
+func (c *caseSite) compareLists(what string, got, want []string) {
+	c.t.Helper()
+	if !slices.EqualFunc(got, want, matchesText) {
+		c.errorf("%s:\n got %d: %.3000s\nwant %d: %.3000s", what, len(got), strings.Join(got, "\n        "), len(want), strings.Join(want, "\n        "))
+	}
+}
+
+func (c *caseSite) compareText(what, got, want string) {
+	c.t.Helper()
+	if !matchesText(got, want) {
+		c.errorf("%s:\n got %.3000q\nwant %.3000q", what, got, want)
+	}
+}
+
+func (c *caseSite) checkOutcome(run caseRun, got caseOutcome) {
+	c.t.Helper()
+	state := cmp.Or(run.State, integrations.RunDone)
+	if run.State == "" && len(run.Error) > 0 {
+		state = integrations.RunFailed
+	}
+	if errorText := strings.Join(append([]string{got.error}, got.attempt.Invalid...), "\n"); got.state != state || !containsAll(errorText, run.Error) {
+		c.errorf("got the state %s and the error %q; want %s and %q", got.state, errorText, state, run.Error)
+	}
+	if !containsAll(got.response, run.Response) {
+		c.errorf("got the response %q; want %q", got.response, run.Response)
+	}
+	if run.Counts != nil || state == integrations.RunDone && run.Action == "" {
+		n := *cmp.Or(run.Counts, &caseCounts{})
+		want := integrations.Counts{
+			Read: n.Written + n.Skipped + n.Rejected, Written: n.Written, Skipped: n.Skipped, Rejected: n.Rejected, Removed: n.Removed, Repeated: n.Repeated,
+		}
+		if state != integrations.RunDone {
+			want.Read = got.attempt.Counts.Read // some records have no outcome
+		}
+		if got.attempt.Counts != want {
+			c.errorf("counts:\n got %+v\nwant %+v", got.attempt.Counts, want)
+		}
+	}
+	c.compareText("not_removed", cmp.Or(got.attempt.NotRemoved, &integrations.NotRemoved{}).Reason, run.NotRemoved)
+}
+
+func (c *caseSite) checkRejections(want []caseRejection) {
+	c.t.Helper()
+	var got []integrations.RejectedRecord
+	for after, more := "", true; more; more = after != "" {
+		var page integrations.RejectedRecords
+		c.get("/rejected?after="+after, &page)
+		got = append(got, slices.DeleteFunc(page.Items, func(r integrations.RejectedRecord) bool { return c.seen[r.ID] })...)
+		after = page.Next
+	}
+	var texts []string
+	for _, record := range slices.Backward(got) {
+		c.seen[record.ID], c.records = true, append(c.records, record)
+		texts = append(texts, fmt.Sprintf("line %d: %s", record.Line, record.Reason))
+	}
+	if !matchInAnyOrder(got, want, func(g integrations.RejectedRecord, w caseRejection) bool {
+		return g.Line == w.Line && containsAll(g.Reason, w.Reason)
+	}) {
+		c.errorf("rejections:\n got %.3000s\nwant %+v", strings.Join(texts, "\n     "), want)
+	}
+}
+
+func (c *caseSite) checkDeliveries(run caseRun) {
+	c.t.Helper()
+	if c.partners.queued {
+		testkit.Eventually(c.t, c.step+": the queues deliver", func() bool {
+			requests, messages, _ := c.partners.received()
+			return len(requests) >= len(run.Requests) && len(messages) >= len(run.Messages)
+		})
+	}
+	requests, messages, mails := c.partners.received()
+	c.checkRequests(requests, run.Requests)
+	c.checkMails(mails, run.Mails)
+	var want []string
+	for _, message := range run.Messages {
+		want = append(want, c.render(message))
+	}
+	c.compareLists("messages", messages, want)
+}
+
+func (c *caseSite) checkRequests(got []receivedRequest, want []caseRequest) {
+	c.t.Helper()
+	if !slices.ContainsFunc(want, func(r caseRequest) bool { return strings.HasPrefix(r.Request, "GET ") }) {
+		got = slices.DeleteFunc(slices.Clone(got), func(r receivedRequest) bool { return r.scripted && strings.HasPrefix(r.line, "GET ") })
+	}
+	text := func(line, body string) string {
+		if body == "" {
+			return line
+		}
+		return line + " " + body
+	}
+	var gotTexts, wantTexts []string
+	for _, r := range got {
+		gotTexts = append(gotTexts, text(r.line, r.body))
+	}
+	for i, r := range want {
+		wantTexts = append(wantTexts, text(r.Request, c.render(*cmp.Or(r.Body, &caseContent{}))))
+		for name, value := range r.Headers {
+			if i < len(got) {
+				c.compareText("the header "+name+" of "+got[i].line, got[i].header.Get(name), value)
+			}
+		}
+	}
+	c.compareLists("requests", gotTexts, wantTexts)
+}
+
+func (c *caseSite) checkMails(got []mailtest.Received, want []caseMail) {
+	c.t.Helper()
+	var gotTo, wantTo []string
+	for _, m := range got {
+		gotTo = append(gotTo, strings.Join(m.To, ", "))
+	}
+	for _, m := range want {
+		wantTo = append(wantTo, strings.Join(m.To, ", "))
+	}
+	c.compareLists("the recipients of the mails", gotTo, wantTo)
+	for i := range min(len(got), len(want)) {
+		m, err := mail.Parse(got[i].Raw, "utf-8", 1<<24)
+		c.must(err)
+		what := fmt.Sprintf(" of mail %d", i+1)
+		for _, part := range []struct {
+			name, got string
+			want      *string
+		}{{"subject", m.Subject, want[i].Subject}, {"text", m.Text, want[i].Text}, {"html", m.HTML, want[i].HTML}} {
+			if part.want != nil {
+				c.compareText("the "+part.name+what, strings.ReplaceAll(part.got, "\r\n", "\n"), *part.want)
+			}
+		}
+		attachments := map[string]string{}
+		for _, a := range m.Attachments {
+			attachments[a.Name] = string(a.Content)
+		}
+		c.compareFiles("the attachments"+what, attachments, want[i].Attachments)
+	}
+}
+
+// outputFiles returns the content of the folder "out" by path.
+func (c *caseSite) outputFiles() map[string]string {
+	c.t.Helper()
+	files := map[string]string{}
+	err := fs.WalkDir(os.DirFS(c.out), ".", func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			files[path] = c.read(c.out, path)
+		}
+		return err
+	})
+	if !errors.Is(err, fs.ErrNotExist) {
+		c.must(err)
+	}
+	return files
+}
+
+// checkFiles compares the files that have changed, and any others that the run lists.
+func (c *caseSite) checkFiles(want map[string]caseContent, before map[string]string) {
+	c.t.Helper()
+	got := c.outputFiles()
+	for name, old := range before {
+		_, listed := want[name]
+		switch content, exists := got[name]; {
+		case !exists:
+			c.errorf("the file %s was removed", name)
+		case content == old && !listed:
+			delete(got, name)
+		}
+	}
+	c.compareFiles("files", got, want)
+}
+
+func (c *caseSite) compareFiles(what string, got map[string]string, want map[string]caseContent) {
+	c.t.Helper()
+	names, patterns := slices.Sorted(maps.Keys(got)), slices.Sorted(maps.Keys(want))
+	if !matchInAnyOrder(names, patterns, matchesText) {
+		c.errorf("%s:\n got %.300q\nwant %q", what, got, patterns)
+		return
+	}
+	for _, pattern := range patterns {
+		i := slices.IndexFunc(names, func(name string) bool { return matchesText(name, pattern) })
+		name := names[i]
+		c.compareText(what+": "+name, c.readable(name, got[name]), c.readable(name, c.render(want[pattern])))
+		names = slices.Delete(names, i, i+1)
+	}
+}
+
+// impliedTodo are the kinds that follow from the rejections and failures that a case states.
+var impliedTodo = []string{todo.KindRejectedRecords, todo.KindFailedMessages, todo.KindChangedInput}
+
+func (c *caseSite) checkTodo(want *oneOrMore[string]) {
+	c.t.Helper()
+	kinds := func() (all []string) {
+		for _, item := range c.todoItems() {
+			all = append(all, item.Kind)
+		}
+		return slices.Sorted(slices.Values(all))
+	}
+	if want == nil {
+		c.compareLists("todo", slices.DeleteFunc(kinds(), func(kind string) bool { return slices.Contains(impliedTodo, kind) }), nil)
+		return
+	}
+	if c.t.Failed() {
+		return // the items would never match
+	}
+	testkit.Succeeds(c.t, func() error {
+		if got := kinds(); !slices.Equal(got, slices.Sorted(slices.Values(*want))) {
+			return fmt.Errorf("%s: got the To do items %v; want %v", c.step, got, *want)
+		}
+		return nil
+	})
+}

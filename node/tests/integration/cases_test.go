@@ -1,0 +1,112 @@
+package integration_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/wire/integrations"
+)
+
+// caseRoot has the cases, and the README that describes their format.
+const caseRoot = "testdata/cases"
+
+// TestCases has a subtest AREA/NAME/DATABASE for each folder of caseRoot and each of its databases.
+func TestCases(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	pool := newCasePool(t)
+	eachFolder(t, caseRoot, func(t *testing.T, area string) {
+		eachFolder(t, area, func(t *testing.T, dir string) {
+			folder := caseFolder(dir)
+			for _, kind := range folder.databases(t) {
+				t.Run(kind, func(t *testing.T) {
+					t.Parallel()
+					runCase(t, pool, folder, kind)
+				})
+			}
+		})
+	})
+}
+
+func eachFolder(t *testing.T, parent string, test func(t *testing.T, dir string)) {
+	t.Helper()
+	entries, err := os.ReadDir(parent)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, entry := range entries {
+		if entry.IsDir() {
+			t.Run(entry.Name(), func(t *testing.T) {
+				t.Parallel()
+				test(t, filepath.Join(parent, entry.Name()))
+			})
+		}
+	}
+}
+
+// caseSite is a case on one database. It has its node to itself until it ends.
+type caseSite struct {
+	*site
+	folder caseFolder
+	spec   caseSpec
+	kind   string // of the databases
+	step   string // names the current run in failures
+
+	db, source *caseDatabase // nil unless the case uses it
+	partners   *casePartners
+	sender     caseSender
+
+	seen    map[string]bool               // attempts, failed messages and rejected records of earlier runs
+	records []integrations.RejectedRecord // rejected by earlier runs, oldest first
+	failure string                        // correlation ID of the last failed run
+}
+
+func runCase(t *testing.T, pool *casePool, folder caseFolder, kind string) {
+	testkit.NoRerun(t)
+	c := &caseSite{site: &site{t: t, name: pool.newName()}, folder: folder, spec: folder.load(t, kind), kind: kind, seen: map[string]bool{}}
+	m, valid := c.validate()
+	if !valid {
+		return
+	}
+	c.connectAll(pool)
+	c.install(m)
+	for i, run := range c.spec.Runs {
+		c.step = fmt.Sprintf("run %d", i+1)
+		if run.About != "" {
+			c.step += " (" + run.About + ")"
+		}
+		c.play(run)
+		if t.Failed() {
+			return // later runs depend on this one
+		}
+	}
+}
+
+// play performs a run, and compares everything that it can have changed.
+func (c *caseSite) play(run caseRun) {
+	if run.Integration != "" {
+		m, err := c.model(run.Integration)
+		c.must(err)
+		c.install(m)
+	}
+	c.db.execute(c, run.Before)
+	c.source.execute(c, run.SourceBefore)
+	for name, content := range run.Existing {
+		path := filepath.Join(c.out, name)
+		c.must(os.MkdirAll(filepath.Dir(path), 0o700))
+		c.must(os.WriteFile(path, []byte(c.render(content)), 0o644))
+	}
+	tables, sourceTables, files := c.db.tables(c), c.source.tables(c), c.outputFiles()
+	c.partners.script(c, run.Replies)
+
+	c.checkOutcome(run, c.perform(run))
+	c.checkRejections(run.Rejections)
+	c.checkDeliveries(run)
+	c.checkFiles(run.Files, files)
+	c.db.check(c, run.Rows, tables)
+	c.source.check(c, run.SourceRows, sourceTables)
+	c.checkTodo(run.Todo)
+}
