@@ -5539,6 +5539,8 @@ export interface IntegrationSource {
   skip?: number;
   /** lines below the table */
   skip_last?: number;
+  /** the text with which the first of those starts; it implies one line */
+  footer?: string;
   /** point or comma */
   decimal?: string;
   date_format?: string;

@@ -66,6 +66,9 @@ func TestEditorSamples(t *testing.T) {
 	for sample, want := range map[string]string{
 		"a;b\n1.250;x":               "ambiguous_decimal",
 		"a;b\n01/02/2027;x":          "ambiguous_date",
+		"Stock\n\na;b\n1;x\n":        `"skip":2`,
+		"A1  Bolt\nA2  Nut\n":        "fixed_columns",
+		"UNB+UNOC:3+A+B'":            "the sample is EDIFACT",
 		"a;b\n":                      "has no records",
 		"":                           "is empty",
 		`{"a":`:                      `"error":"`,

@@ -54,12 +54,12 @@ func TestFileInAnotherNotation(t *testing.T) {
 		m := b.invoices(t, "invoices")
 		b.save(t, m, "")
 		b.expect(t, m, germanInvoices, "", germanRows)
-		b.expect(t, m, englishInvoices, `"due" should have the format dd/MM/yyyy, but has "03/15/2027" in line 3; the column "amount" should have a decimal comma`, germanRows)
+		b.expect(t, m, englishInvoices, `"due" should have the format dd/MM/yyyy, but has "03/15/2027" in line 3, so "03/04/2027" in line 2 could be misread; the column "amount" should have a decimal comma`, germanRows)
 
 		late := "no;due;amount\n" + strings.Repeat("L;15/03/2027;3.125\n", 2500)
 		b.expect(t, m, late+"A;15/03/2027;0.5\nB;15/03/2027;12.50\n", `"0.5" in line 2502 and "12.50" in line 2503`, germanRows)
 		b.expect(t, m, zipOf(t, "no;due;amount\nZ;15/03/2027;1,5\n", englishInvoices), "2.csv has another notation", germanRows)
-		b.expect(t, m, "no;due;amount\nR7;03/04/2027;1.000\nR8;03/04/2027;12.50\n", "", germanRows+"\nR7|2027-04-03|1000.000")
+		b.expect(t, m, "no;due;amount\nR7;03/04/2027;1.000\nR8;03/04/2027;12.50\n", `"1.000" in line 2 could be misread`, germanRows)
 
 		_, text := admin(t, b.Node, "integration-editor/preview", integrations.PreviewRequest{Model: m, Sample: &integrations.Sample{Content: []byte(englishInvoices)}})
 		if !strings.Contains(text, "has another notation") {

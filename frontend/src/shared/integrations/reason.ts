@@ -23,6 +23,7 @@ export const reasonPatterns: readonly (readonly [code: string, start: string, re
   [CauseCode.FieldCount, '', /^has (?<count>\d+) fields instead of (?<expected>\d+)/],
   ['key_empty', '', /^the key for detecting changes is empty/],
   ['memory_full', '', /^the integration remembers the maximum number of keys/],
+  ['totals_row', '', /^the row is the total of the rows above it/],
   ['hl7_rejected', '', /^[^":]+: the receiver rejected the message with (?<code>\w+): (?<text>.+)$/],
   ['hl7_unacknowledged', '', /^[^":]+: the receiver did not acknowledge the message/],
   [CauseCode.MailUnconfirmed, '', /^[^":]+: the server did not confirm the mail/],

@@ -252,6 +252,7 @@ export const builder = {
   'builder.reading.empty': 'Ohne Datensätze',
   'builder.reading.entries': 'Dateien in einem Zip-Archiv',
   'builder.reading.firstSheet': 'Das einzige mit Daten',
+  'builder.reading.footer': 'Fußzeile beginnt mit',
   'builder.reading.format': 'Format',
   'builder.reading.minRecords': 'Mindestzahl der Datensätze je Datei',
   'builder.reading.more': 'Weitere Formateinstellungen',

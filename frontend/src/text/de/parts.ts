@@ -37,6 +37,7 @@ export const parts = {
   'parts.setting.example': 'Beispiel',
   'parts.setting.fields': 'Reihenfolge der Felder',
   'parts.setting.filter': 'Bedingung',
+  'parts.setting.footer': 'Fußzeile beginnt mit',
   'parts.setting.format': 'Format',
   'parts.setting.if_exists': 'Wenn die Datei existiert',
   'parts.setting.key': 'Schlüssel',

@@ -251,6 +251,7 @@ export const builder = {
   'builder.reading.empty': 'If there are no records',
   'builder.reading.entries': 'Files in a zip archive',
   'builder.reading.firstSheet': 'The only one with data',
+  'builder.reading.footer': 'Footer starts with',
   'builder.reading.format': 'Format',
   'builder.reading.minRecords': 'Minimum records per file',
   'builder.reading.more': 'More format settings',

@@ -36,6 +36,7 @@ export const parts = {
   'parts.setting.example': 'Example',
   'parts.setting.fields': 'Order of the fields',
   'parts.setting.filter': 'Condition',
+  'parts.setting.footer': 'Footer starts with',
   'parts.setting.format': 'Format',
   'parts.setting.if_exists': 'If the file exists',
   'parts.setting.key': 'Key',

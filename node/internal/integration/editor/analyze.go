@@ -57,6 +57,11 @@ func (e Editor) analyze(ctx context.Context, in integrations.AnalyzeRequest, out
 		return err
 	}
 	e.detect(ctx, in.Detect, s, out)
+	if source.Format == "fixed" && source.Columns == "" {
+		const message = "the sample has fixed-width lines, which do not show where a column ends; enter the columns, such as sku:1-8,name:30"
+		out.Questions = append(out.Questions, model.Problem{At: "source.columns", Code: "fixed_columns", Message: message})
+		return nil
+	}
 	records, found, err := e.fieldsOf(ctx, *source, s)
 	if err != nil {
 		return err
@@ -110,6 +115,13 @@ func (e Editor) detect(ctx context.Context, isNew bool, s integrations.Sample, o
 	if out.Sheets = sheetsOf(content); choose && len(content) != trial.MaxSample && !slices.Contains(out.Sheets, source.Sheet) {
 		source.Sheet = proposeSheet(content)
 	}
+	if choose && !source.NoHeader {
+		source.Skip = cmp.Or(source.Skip, propose.Skip(source.Format, source.Charset, source.Sheet, content))
+	}
+	if standard := propose.Interchange(content); standard != "" && source.Format == "text" {
+		message := fmt.Sprintf("the sample is %s, whose segments the builder cannot read, so the whole message is one text; parse it in a service", standard)
+		out.Questions = append(out.Questions, model.Problem{At: "source.format", Code: "interchange", Message: message, Args: map[string]string{"standard": standard}, Warning: true})
+	}
 	if hasDocuments(*source) && s.Records == "" {
 		out.Lists = append(out.Lists, e.findLists(ctx, &out.Model, s, choose)...)
 	}
@@ -154,7 +166,7 @@ func detectFormat(source *model.Source, s integrations.Sample) {
 	format := propose.Format(s.Name, s.Content)
 	if format != source.Format && !slices.Contains([]string{"bytes", "fixed", "lines", "text"}, source.Format) {
 		source.Format, source.Records, source.Delimiter, source.Sheet, source.Charset = format, "", "", "", ""
-		source.Fields = nil
+		source.Fields, source.Skip = nil, 0
 	}
 	if slices.Contains([]string{"csv", "fixed", "lines", "text"}, source.Format) {
 		source.Charset = cmp.Or(source.Charset, propose.Charset(s.Content))

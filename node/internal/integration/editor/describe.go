@@ -147,6 +147,10 @@ func (d *describer) proposeUnit(t *model.Target, fields []model.Field) error {
 	if len(fields) > 0 || isFlat(t) && !slices.ContainsFunc(m.Targets, replaces) {
 		t.Each = cmp.Or(t.Each, propose.Each(source, fields))
 	}
+	isOnlyTable := len(m.Targets) == 1 && isFlat(t) && !replaces(*t)
+	if isOnlyTable && len(fields) == 0 && hasDocuments(m.Source) && d.groupBy() == nil {
+		t.Each = cmp.Or(t.Each, propose.Lines(source, m.Source.Format == "xml" && m.Source.Records == ""))
+	}
 	if replaces(*t) {
 		t.Each = cmp.Or(t.Each, widestList(source))
 	}

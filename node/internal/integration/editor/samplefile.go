@@ -51,7 +51,7 @@ func SampleFile(m model.Model, pattern string) integrations.SampleFile {
 func csvOf(source model.Source, records []json.RawMessage) []byte {
 	named := map[string]string{"": ",", "auto": ",", "tab": "\t", `\t`: "\t"}
 	delimiter := []rune(cmp.Or(named[source.Delimiter], source.Delimiter))
-	if source.NoHeader || source.Skip+source.SkipLast > 0 || source.Quote != "" || len(delimiter) != 1 {
+	if source.NoHeader || source.Skip+source.SkipLast > 0 || source.Quote+source.Footer != "" || len(delimiter) != 1 {
 		return nil
 	}
 	rows, names := make([]map[string]json.RawMessage, len(records)), map[string]bool{}

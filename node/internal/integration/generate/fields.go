@@ -48,8 +48,8 @@ func (g *generator) declareSource() {
 		at := index("source.fields", i)
 		if p := g.fieldPath(at+".path", f.Path); p != nil {
 			o := operand{typ: cmp.Or(g.choice(at+".type", f.Type, types), "text"), notation: fromSource}
-			if isNumber(o.typ) && g.m.Source.Decimal == "comma" && (g.m.Source.Query != nil || g.m.Source.QueryRows) {
-				o.notation = plain // a database returns its decimals as text with a point
+			if isNumber(o.typ) && g.m.Source.Decimal == "comma" && readsDatabase(g.m.Source) {
+				o.notation = plain
 			}
 			o.read = g.fieldNotation(at+".read", o.typ, f.Read)
 			g.declare(p, origin{operand: o, optional: f.Optional})

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	filenotation "signalbox.internal/node/internal/payload/notation"
 	"signalbox.internal/odb"
 )
 
@@ -95,8 +94,9 @@ type generator struct {
 	grouped bool
 	sampled bool // source.fields lists more than the optional fields
 
-	columns   []string              // that a table must have
-	notations []filenotation.Column // of the conversions so far
+	columns   []string      // that a table must have
+	notations []notationUse // of the conversions so far
+	lookups   []model.Path  // the fields that have the rows of lookups
 	demand    demand
 	usesRows  bool
 	external  bool // the mapping needs a connection or a dictionary

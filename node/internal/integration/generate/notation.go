@@ -14,7 +14,7 @@ import (
 func Notations(m model.Model) []filenotation.Column {
 	g := newGenerator(m)
 	g.integrationCode()
-	return g.checkedColumns()
+	return g.checkedColumns(nil)
 }
 
 // fieldNotation returns the decimal mark or date pattern of a declared field, or "" if it is invalid. A field of
@@ -29,7 +29,7 @@ func (r *report) fieldNotation(at, typ, read string) string {
 	return read
 }
 
-// fieldText is the text of a source's field after some edits.
+// fieldText is the text of a field of the source or of a lookup, after some edits.
 type fieldText struct {
 	path  model.Path
 	edits []filenotation.Edit
@@ -104,6 +104,12 @@ func insideTemplate(fields []fieldText, parts [][]string) []fieldText {
 	return withEdit(fields, edit)
 }
 
+// notationUse is a column that a conversion reads.
+type notationUse struct {
+	filenotation.Column
+	row model.Path // the field of its lookup; nil for the source
+}
+
 // noteNotation records the notation with which a conversion reads some fields.
 func (g *generator) noteNotation(fields []fieldText, conversion columns.Conversion) {
 	if !among(conversion.Factory, "toInteger, toDecimal, toDate, toDateTime") {
@@ -116,9 +122,12 @@ func (g *generator) noteNotation(fields []fieldText, conversion columns.Conversi
 		}
 	}
 	for _, field := range fields {
-		use := filenotation.Column{Path: namesOf(field.path), Read: read, Edits: field.edits}
-		isKnown := func(other filenotation.Column) bool {
-			return other.Read == read && slices.Equal(other.Path, use.Path) && slices.Equal(other.Edits, use.Edits)
+		use := notationUse{filenotation.Column{Path: namesOf(field.path), Read: read, Edits: field.edits}, g.lookupOf(field.path)}
+		if read == "" && among(conversion.Factory, "toInteger, toDecimal") && use.row == nil && !readsDatabase(g.m.Source) {
+			use.Read = filenotation.Plain
+		}
+		isKnown := func(other notationUse) bool {
+			return other.Read == use.Read && slices.Equal(other.Path, use.Path) && slices.Equal(other.Edits, use.Edits)
 		}
 		if !slices.ContainsFunc(g.notations, isKnown) {
 			g.notations = append(g.notations, use)
@@ -126,28 +135,65 @@ func (g *generator) noteNotation(fields []fieldText, conversion columns.Conversi
 	}
 }
 
-// checkedColumns omits a field or part that is read in several notations, because its records then differ on purpose.
-func (g *generator) checkedColumns() []filenotation.Column {
+// readsDatabase reports whether the records are rows of a database, which returns its decimals as text with a point.
+func readsDatabase(s model.Source) bool {
+	return s.Query != nil || s.QueryRows || transportOf(s) == "sql"
+}
+
+// requireColumnType rejects a database column that is read with the source's decimal comma, unless it is declared as
+// text. The 2.375 of a numeric column would become 2375.
+func (g *generator) requireColumnType(at string, o operand) {
+	if g.m.Source.Decimal != "comma" || !readsDatabase(g.m.Source) || o.notation&fromSource == 0 {
+		return
+	}
+	for _, field := range o.fields {
+		path := field.path.String()
+		hasType := func(f model.SourceField) bool { return f.Path == path && f.Type != "" }
+		if len(field.edits) == 0 && g.lookupOf(field.path) == nil && !slices.ContainsFunc(g.m.Source.Fields, hasType) {
+			g.fail(at, "column_type_required", "path", path)
+		}
+	}
+}
+
+// lookupOf returns the field of the lookup whose row has a path, or nil.
+func (g *generator) lookupOf(p model.Path) model.Path {
+	if i := slices.IndexFunc(g.lookups, func(row model.Path) bool { return hasPrefix(p, row) }); i >= 0 {
+		return g.lookups[i]
+	}
+	return nil
+}
+
+// checkedColumns returns those of a lookup's row, or with nil those of the source. It omits a field or part that is
+// read in several notations, because its records then differ on purpose.
+func (g *generator) checkedColumns(row model.Path) []filenotation.Column {
 	var checked []filenotation.Column
-	if g.m.Source.Format == "hl7" { // the standard fixes its notation
+	if g.m.Source.Format == "hl7" && row == nil { // the standard fixes its notation
 		return nil
 	}
 	for _, use := range g.notations {
-		differs := func(other filenotation.Column) bool {
+		differs := func(other notationUse) bool {
 			return other.Read != use.Read && slices.Equal(other.Path, use.Path) && slices.Equal(other.Parts(), use.Parts())
 		}
-		if filenotation.ClassifierOf(use.Read) != nil && !slices.ContainsFunc(g.notations, differs) {
-			checked = append(checked, use)
+		if slices.Equal(use.row, row) && filenotation.ClassifierOf(use.Read) != nil && !slices.ContainsFunc(g.notations, differs) {
+			use.Path = use.Path[len(namesOf(row)):]
+			checked = append(checked, use.Column)
 		}
 	}
 	return checked
+}
+
+// setNotations lists the checked columns in the options of a query, of pages or of a lookup.
+func (g *generator) setNotations(o *object, row model.Path) {
+	if checked := g.checkedColumns(row); checked != nil {
+		o.set("notations", array(mapped(checked, columnCode)))
+	}
 }
 
 // notationsCode returns the arguments that list the checked columns, if there are any. Those with parts have an
 // argument of their own, which nodes of earlier releases ignore; they would reject such an edit.
 func (g *generator) notationsCode() []string {
 	var whole, parts []string
-	for _, column := range g.checkedColumns() {
+	for _, column := range g.checkedColumns(nil) {
 		if column.Parts() == nil {
 			whole = append(whole, columnCode(column))
 		} else {

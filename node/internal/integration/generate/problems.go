@@ -43,6 +43,9 @@ var messages = map[string]string{
 	"changed_key":       "requires the fields that identify a record, such as its number; to compare each record with the previous one instead, set compare",
 	"otherwise":         "requires an earlier target with a condition",
 
+	// Notation.
+	"column_type_required": `"{path}" is read with a decimal comma, but a numeric column has a point; list it in source.fields, with the type decimal for a numeric column or text for a text column`,
+
 	// HL7 targets.
 	"hl7_example":        "is required, because the source is not HL7; paste a message as the receiver expects it",
 	"hl7_whole":          "is required with each or a group, because a received message can only be forwarded alone and as a whole",

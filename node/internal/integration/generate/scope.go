@@ -104,7 +104,7 @@ func (g *generator) readAll(s scope, at, text string) (operand, model.Path) {
 	g.demand.values = append(g.demand.values, g.withinRow(p))
 	value, isHL7 := o.operand, g.m.Source.Format == "hl7" && !o.added
 	value.label = strings.Join(namesOf(g.withinRow(p)), ".")
-	if !o.added {
+	if !o.added || g.lookupOf(g.withinRow(p)) != nil {
 		value.fields = []fieldText{{path: g.withinRow(p)}}
 	}
 	from, rest := g.locate(s, p)

@@ -35,6 +35,10 @@ func (g *generator) checkReading() {
 	forFormats(g, "no_header", &s.NoHeader, "csv, xlsx")
 	forFormats(g, "skip", &s.Skip, "csv, xlsx, fixed, lines")
 	forFormats(g, "skip_last", &s.SkipLast, "csv, xlsx, fixed, lines, jsonl")
+	forFormats(g, "footer", &s.Footer, "csv, xlsx, fixed, lines, jsonl")
+	if s.Footer != "" {
+		s.SkipLast = cmp.Or(s.SkipLast, 1)
+	}
 	s.Decimal = g.choice("source.decimal", s.Decimal, "point, comma")
 	s.Zone = g.timeZone("source.zone", s.Zone)
 	if !g.checkDateFormat(*s) {
@@ -143,7 +147,10 @@ func (g *generator) reader() deferred {
 	if len(params) > 0 {
 		o.set("params", s.arrow(nil, params.String()))
 	}
-	return func() string { return g.call(function, o.String()) }
+	return func() string {
+		g.setNotations(&o, nil)
+		return g.call(function, o.String())
+	}
 }
 
 func (g *generator) message() deferred {
@@ -178,6 +185,7 @@ func (g *generator) readingOptions(at, list string) (o object) {
 	o.option("noHeader", s.NoHeader)
 	o.option("skip", g.upTo("source.skip", s.Skip, 1000))
 	o.option("skipLast", g.upTo("source.skip_last", s.SkipLast, 100))
+	o.option("footer", s.Footer)
 	if s.Format == "xlsx" {
 		o.option("decimal", s.Decimal)
 	}

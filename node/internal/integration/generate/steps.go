@@ -111,7 +111,7 @@ func (g *generator) lookup(s scope, stepAt string, step model.Step, each model.P
 	p := g.newField(stepAt+".name", each, step.Name)
 	row := origin{operand: operand{notation: plain}, added: true, closed: l.Table != nil && len(l.Fields) > 0}
 	row.optional = row.closed || l.OnMissing == "empty" || g.errors > before
-	g.known[p.String()] = row
+	g.known[p.String()], g.lookups = row, append(g.lookups, g.withinRow(p))
 	for i, f := range l.Fields {
 		here := index(at+".fields", i)
 		field := operand{typ: cmp.Or(g.choice(here+".type", f.Type, types), "text"), notation: plain}
@@ -122,6 +122,7 @@ func (g *generator) lookup(s scope, stepAt string, step model.Step, each model.P
 		if names, ok := g.lookupFields(p); ok {
 			o.set("fields", array(mapped(names, quote)))
 		}
+		g.setNotations(&o, g.withinRow(p))
 		return g.call("lookup", quote("$"+step.Name), o.String())
 	}
 }

@@ -33,7 +33,7 @@ type operand struct {
 	constant string
 	computed bool // it is, or contains, a number that the integration writes with a decimal point
 
-	fields []fieldText // the source's fields that it can be
+	fields []fieldText // the fields of the source and of lookups that it can be
 }
 
 var empty = operand{code: "undefined"}
@@ -230,6 +230,9 @@ func (g *generator) converter(at string, o operand, f model.Field, c columns.Con
 	g.checkNotation(at+".read", f.Type, o.read)
 	if o.read == "" {
 		g.checkConstant(at, f.Type, o.constant)
+		if isNumber(f.Type) {
+			g.requireColumnType(at, o)
+		}
 		differs := isNumber(f.Type) && g.m.Source.Decimal == "comma" || isDate(f.Type) && g.m.Source.DateFormat != ""
 		if o.notation == mixed && differs {
 			g.fail(at, "notation_mixed")

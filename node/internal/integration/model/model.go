@@ -44,6 +44,7 @@ type Source struct {
 	NoHeader    bool   `json:"no_header,omitempty"` // the columns are named 1, 2 and so on
 	Skip        int    `json:"skip,omitempty"`      // lines above the header
 	SkipLast    int    `json:"skip_last,omitempty"` // lines below the table
+	Footer      string `json:"footer,omitempty"`    // the text with which the first of those starts; it implies one line
 	Decimal     string `json:"decimal,omitempty"`   // point or comma
 	DateFormat  string `json:"date_format,omitempty"`
 	Zone        string `json:"zone,omitempty"`     // of times without a UTC offset

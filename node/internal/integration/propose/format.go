@@ -17,6 +17,7 @@ var (
 		".jsonl": "jsonl", ".ndjson": "jsonl", ".docx": "bytes", ".pptx": "bytes", ".odt": "bytes",
 	}
 	hl7Start    = regexp.MustCompile(`^(MSH|FHS|BHS)\W\^`)
+	ediStart    = regexp.MustCompile(`^(?:(UNA[^\w\s]{4}|UN[BH]\+)|ISA[^\w\s]\d\d[^\w\s])`)
 	formPattern = regexp.MustCompile(`^[\w.%\[\]-]+=[^&\s]*(&[\w.%\[\]-]+=[^&\s]*)*$`)
 )
 
@@ -31,6 +32,9 @@ func isUTF16(data []byte) bool { return startsWithAny(data, "\xff\xfe", "\xfe\xf
 // Format proposes the source's format from a sample and its file name, which may be empty.
 func Format(name string, data []byte) string {
 	extension := path.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))
+	if Interchange(data) != "" {
+		return "text"
+	}
 	if format, ok := extensionFormats[extension]; ok {
 		return format
 	}
@@ -61,8 +65,22 @@ func Format(name string, data []byte) string {
 		return "json"
 	case formPattern.Match(data):
 		return "form"
+	case !startsWithAny(start, gzipStart) && isFixedWidth(data):
+		return "fixed"
 	}
 	return "csv"
+}
+
+// Interchange returns EDIFACT or X12 if a sample starts like one, and otherwise "". No format reads their segments.
+func Interchange(data []byte) string {
+	parts := ediStart.FindSubmatch(bytes.TrimSpace(bytes.TrimPrefix(data, []byte("\ufeff"))))
+	switch {
+	case parts == nil:
+		return ""
+	case parts[1] != nil:
+		return "EDIFACT"
+	}
+	return "X12"
 }
 
 // Charset proposes windows-1252 for text that is neither UTF-8 nor marked as UTF-16. The sample may be truncated.

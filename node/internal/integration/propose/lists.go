@@ -115,6 +115,33 @@ func Each(source []model.SourceField, target []model.Field) string {
 	return best
 }
 
+// linesName matches the normalized name of a list that holds the lines of a document.
+var linesName = regexp.MustCompile(`(line|item|position|pos|posten|zeile|row|detail|entr(y|ie)|record|transaction|booking)(s|en|n)?$`)
+
+// Lines proposes the list whose elements become the rows of a table, with the fields of the header in each. It prefers
+// a name such as lines or items. Another list counts only if anyName is set, because the addresses of a customer are not
+// the reason for its record.
+func Lines(source []model.SourceField, anyName bool) (lines string) {
+	best := 0
+	for _, list := range listsIn(source) {
+		path := pathOf(list)
+		names := namesOf(path)
+		if listDepth(path) > 1 || strings.HasPrefix(list, "$") || len(names) == 0 {
+			continue
+		}
+		score := count(source, func(f model.SourceField) bool { return hasPrefix(pathOf(f.Path), path) })
+		if linesName.MatchString(normalize(names[len(names)-1])) {
+			score += maxSourceFields
+		} else if !anyName {
+			continue
+		}
+		if score > best {
+			lines, best = list, score
+		}
+	}
+	return lines
+}
+
 func isMetadata(path string) bool { return strings.HasPrefix(path, "$meta.") }
 
 func isHeaderElement(f model.SourceField) bool {

@@ -45,7 +45,8 @@ func (s *Sample) findNotation(columns []column, configured string, proven func([
 
 // contradicts reports whether a column cannot be read with a notation, which may be empty.
 func (c column) contradicts(read string) bool {
-	return read == "" || c.has(notation.Other, read) && !c.has(notation.Configured, read)
+	hasInvalid := c.has(notation.Other, read) || c.has(notation.Respelled, read)
+	return read == "" || hasInvalid && !c.has(notation.Configured, read)
 }
 
 func (c column) has(evidence notation.Evidence, read string) bool {

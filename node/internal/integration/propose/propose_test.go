@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
+	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
 )
 
 func expect(t *testing.T, what string, got any, want string) {
@@ -56,10 +57,45 @@ func TestFormatAndCharset(t *testing.T) {
 	for data, want := range map[string]string{
 		"": "csv ", "a;b\nK\xf6ln;1": "csv windows-1252", "a\nK\xc3": "csv ", "\ufeff {\n}": "json ", "81.5": "json ", "{}\r\n{}": "jsonl ", "a=1&b=": "form ",
 		"\xff\xfe<\x00a\x00": "xml ", "\x0bMSH|^~\\&|": "hl7 ", "MSH;x": "csv ", "%PDF-1.7": "bytes ", "PK\x03\x04\xff": "xlsx ",
+		"UNA:+.? 'UNB+UNOC:3+A+B'": "text ", "UNB+UNOC:3+A+B'\nUNH+1'": "text ", "ISA*00*          *00*~": "text ", "UNIT;ISA\n1;2": "csv ",
+		"A1    Bolt      12,50\nA22   Nut        3,00\n": "fixed ", "0047110001200EUR20270301\n0047120000300EUR20270302\n": "fixed ",
+		"sku,  name\nA1,   Bolt\n": "csv ", "sku;name\nA1;Hex  bolt\nA2;Hex  nut": "csv ", "sku\nA1\nA22": "csv ", "4711,1200,20270301\n4712,1300,20270302": "csv ",
 	} {
 		expect(t, data, propose.Format("", []byte(data))+" "+propose.Charset([]byte(data)), want)
 	}
 	expect(t, "extension", propose.Format("A.CSV", []byte("[id];x")), "csv")
+}
+
+func TestSkip(t *testing.T) {
+	const table = "Day;Text;Amount\n01.03.2027;Rent, March;-850,00\n02.03.2027;;12,50\n"
+	for text, want := range map[string]int{
+		table: 0,
+		"Statement\nAccount;DE02\nPeriod;March 2027\n\n" + table: 4,
+		"Statement;;\r\n;;\r\n" + table:                          2,
+		"Prices, net\nsku\tname\nA1\tBolt\n":                     1,
+		"sep=;\n" + table:                                        0,
+		"sku;name\nA1;Bolt;large\nA2;Nut\nA3;Pin\n":              0,
+		";sku;name\nx;A1;Bolt\ny;A2;Nut\n":                       0,
+		"name\nSmith, Ann\nJones\nMiller\n":                      0,
+		"price\n1,5\n2,5\n":                                      0,
+		"":                                                       0,
+	} {
+		expect(t, text, propose.Skip("csv", "", "", []byte(text)), fmt.Sprint(want))
+	}
+	sheet := xlsxtest.Workbook([][]string{{"Stock", "", "March"}, {""}, {"sku", "name", "qty", "unit"}, {"A1", "Bolt", "4", "kg"}})
+	expect(t, "sheet", propose.Skip("xlsx", "", "", sheet), "2")
+}
+
+func TestLines(t *testing.T) {
+	for document, want := range map[string]string{
+		`{"no":"D1","line":[{"sku":"A"}]}`:                         "line[] line[]",
+		`{"no":"D1","tax":[{"a":1,"b":2}],"orderItems":[{"a":1}]}`: "orderItems[] orderItems[]",
+		`{"name":"Ann","phones":["1"],"address":[{"a":1,"b":2}]}`:  " address[]",
+		`{"no":"D1"}`: " ",
+	} {
+		source := analyze(t, "json", document).Fields
+		expect(t, document, propose.Lines(source, false)+" "+propose.Lines(source, true), want)
+	}
 }
 
 func TestFields(t *testing.T) {

@@ -2,7 +2,6 @@ package notation
 
 import (
 	"encoding/json"
-	"slices"
 	"strings"
 )
 
@@ -51,7 +50,7 @@ type Position struct {
 	Line   int `json:"line"`
 }
 
-// Example is a value that proves another notation.
+// Example is a value of a column.
 type Example struct {
 	Position
 	Value string `json:"value"`
@@ -60,23 +59,38 @@ type Example struct {
 // Conflict is a column that has another notation than the configured one.
 type Conflict struct {
 	Column
-	Examples []Example `json:"examples"`
+	Examples []Example `json:"examples"`          // they are not valid in the configured notation
+	Misread  *Example  `json:"misread,omitempty"` // it is valid in both; it can be from another column
 }
 
-// proof is the number of values that prove another notation. A single one may be a typing error.
-const proof = 2
+const (
+	// proof is the number of records that prove another notation if nothing would be misread. One may be a typing error.
+	proof = 2
+	// lead is the majority of confirming values after which a column is no longer examined. A single one may be a
+	// typing error in an input that has the other notation.
+	lead = 10
+	// plainValues is the number of values after which a column in [Plain] notation without a contradiction is no longer
+	// examined. That is the default, so its integers must not cause a second pass through every document.
+	plainValues = 1000
+)
 
 type columnState struct {
 	Conflict
-	classify  Classifier
-	confirmed bool // a value is valid only in the configured notation
-	ambiguous bool // a value would be misread in another notation
+	classify    Classifier
+	values      int
+	confirming  int      // values that are valid only in the configured notation
+	opposing    int      // records with a value that is valid only in the other reading
+	lastOpposed Position // of those
 }
 
-// Check collects the evidence of one file.
+func (s *columnState) isSettled() bool {
+	return s.confirming >= s.opposing+lead || s.Read == Plain && s.opposing == 0 && s.values >= plainValues
+}
+
+// Check collects the evidence of one input.
 type Check struct {
 	columns []columnState
-	open    int // columns that are not confirmed
+	open    int // columns that are not settled
 }
 
 // NewCheck returns a check of those columns whose notation can be mistaken.
@@ -106,21 +120,24 @@ type Record interface {
 func (c *Check) Add(at Position, record Record) {
 	for i := range c.columns {
 		column := &c.columns[i]
-		if column.confirmed {
+		if column.isSettled() {
 			continue
 		}
 		record.Visit(column.Path, func(value any) { column.add(at, value) })
-		if column.confirmed {
+		if column.isSettled() {
 			c.open--
 		}
 	}
 }
 
 func (s *columnState) add(at Position, value any) {
+	s.values++
 	switch v := value.(type) {
 	case json.Number:
 		// The sender has parsed this column, so its text cells are exceptions.
-		s.confirmed = s.confirmed || IsDecimalMark(s.Read) && strings.Contains(v.String(), ".")
+		if s.Read == Plain || IsDecimalMark(s.Read) && strings.Contains(v.String(), ".") {
+			s.confirming++
+		}
 	case string:
 		s.addText(at, strings.TrimSpace(v))
 	}
@@ -132,51 +149,59 @@ func (s *columnState) addText(at Position, text string) {
 	}
 	switch s.classify(s.edited(text)) {
 	case Configured:
-		s.confirmed = true
+		s.confirming++
 	case Ambiguous:
-		s.ambiguous = true
-	case Other:
-		// Several values of one record are one mistake.
-		isRepeated := len(s.Examples) > 0 && s.Examples[0].Position == at
-		if len(s.Examples) < proof && !isRepeated {
-			s.Examples = append(s.Examples, Example{Position: at, Value: strings.Clone(text)})
+		if s.Misread == nil {
+			s.Misread = &Example{Position: at, Value: strings.Clone(text)}
 		}
+	case Other:
+		if s.opposing == 0 || s.lastOpposed != at {
+			s.opposing, s.lastOpposed = s.opposing+1, at
+		}
+		s.cite(at, text)
+	case Respelled:
+		s.cite(at, text)
 	case None:
 	}
 }
 
-// Conflicts returns the columns in which no value proves the configured notation, and at least two prove another
-// one. In a short file, the two may be in different columns.
+// cite retains the first invalid values. Several of one record are one mistake.
+func (s *columnState) cite(at Position, text string) {
+	isRepeated := len(s.Examples) > 0 && s.Examples[0].Position == at
+	if len(s.Examples) < proof && !isRepeated {
+		s.Examples = append(s.Examples, Example{Position: at, Value: strings.Clone(text)})
+	}
+}
+
+// Conflicts returns the columns for which the input must fail. In those, more values contradict the configured
+// notation than confirm it, and another one would be misread; or none confirms it, and two records are invalid.
 func (c *Check) Conflicts() []Conflict {
 	var conflicts []Conflict
 	for _, column := range c.columns {
-		if !column.confirmed && len(column.Examples) == proof {
+		isOutvoted := column.opposing > column.confirming
+		switch {
+		case !isOutvoted:
+			column.Misread = nil
+		case column.Misread == nil:
+			column.Misread = c.misreadElsewhere(column.Read)
+		}
+		if column.Misread != nil || column.confirming == 0 && len(column.Examples) == proof {
 			conflicts = append(conflicts, column.Conflict)
 		}
 	}
-	if conflicts != nil {
-		return conflicts
-	}
-	return c.jointConflicts()
+	return conflicts
 }
 
-// jointConflicts combines the single examples of columns whose notation appears nowhere in the file. They count if
-// they are in different records, and if a value would otherwise be misread.
-func (c *Check) jointConflicts() []Conflict {
-	var conflicts []Conflict
-	positions := map[Position]bool{}
-	misread := false
+// misreadElsewhere returns an ambiguous value of any column with a notation, unless the input confirms that notation.
+func (c *Check) misreadElsewhere(read string) (misread *Example) {
 	for _, column := range c.columns {
-		confirms := func(other columnState) bool { return other.confirmed && other.Read == column.Read }
-		if len(column.Examples) == 0 || slices.ContainsFunc(c.columns, confirms) {
-			continue
+		switch {
+		case column.Read != read:
+		case column.confirming > column.opposing:
+			return nil
+		case misread == nil:
+			misread = column.Misread
 		}
-		conflicts = append(conflicts, column.Conflict)
-		positions[column.Examples[0].Position] = true
-		misread = misread || column.ambiguous
 	}
-	if len(positions) < proof || !misread {
-		return nil
-	}
-	return conflicts
+	return misread
 }

@@ -19,19 +19,25 @@ const (
 	Ambiguous                  // it is valid in both, with different meanings
 	Configured                 // it is valid only in the configured notation
 	Other                      // it is valid only in another one
+	Respelled                  // it is a date with another separator or length of the year, which does not show another order
 )
+
+// Plain is the notation of numbers without a configured mark: a decimal point, and no thousands separators.
+const Plain = "plain"
 
 // Classifier returns the evidence of a trimmed value.
 type Classifier func(value string) Evidence
 
-// ClassifierOf returns the classifier for point, comma or a date pattern. It returns nil for a notation that cannot
-// be mistaken for another one, such as a pattern that starts with the year.
+// ClassifierOf returns the classifier for point, comma, [Plain] or a date pattern. It returns nil for a notation that
+// cannot be mistaken for another one, such as a pattern that starts with the year.
 func ClassifierOf(notation string) Classifier {
 	switch notation {
 	case "point":
 		return numbers('.', ',')
 	case "comma":
 		return numbers(',', '.')
+	case Plain:
+		return plainNumbers(numbers('.', ','))
 	}
 	return dates(notation)
 }
@@ -63,6 +69,17 @@ func numbers(configured, other byte) Classifier {
 	}
 }
 
+// plainNumbers adapts the classifier for a decimal point. 1,250 is then rejected, so it cannot be misread.
+func plainNumbers(withPoint Classifier) Classifier {
+	return func(value string) Evidence {
+		evidence := withPoint(value)
+		if evidence == Ambiguous && strings.Contains(value, ",") {
+			return None
+		}
+		return evidence
+	}
+}
+
 // The groups of a date are its first part, separator, second part and year.
 var (
 	datePattern   = regexp.MustCompile(`(?i)^(?:(dd?)([-./ ]*)mm?|mm?([-./ ]*)dd?)[-./, ]*(yyyy|yy)`)
@@ -91,9 +108,11 @@ func dates(pattern string) Classifier {
 		if !dayFirst {
 			day, month = month, day
 		}
-		switch {
-		case date[2] != separator || len(date[4]) != yearDigits:
-			return evidenceOf(false, isDate(day, month) || isDate(month, day))
+		switch isRespelled := date[2] != separator || len(date[4]) != yearDigits; {
+		case isRespelled && isDate(day, month):
+			return Respelled
+		case isRespelled:
+			return evidenceOf(false, isDate(month, day))
 		case day == month:
 			return None
 		}

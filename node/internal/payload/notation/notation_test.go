@@ -3,6 +3,7 @@ package notation_test
 import (
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,12 +21,14 @@ func TestEvidence(t *testing.T) {
 			notation.Configured: {"12,50", "1.249,00", "1.000.000", "0,125", "1 249,5", "12,5-", "4,00638E+12"},
 			notation.Other:      {"12.50", "1,249.00", "1,000,000", "0.125", "1234.567", "$12.50", "12.50 EUR"},
 		},
-		"point": {notation.Configured: {"12.50"}, notation.Other: {"12,50"}, notation.Ambiguous: {"1,250"}},
+		"point":        {notation.Configured: {"12.50"}, notation.Other: {"12,50"}, notation.Ambiguous: {"1,250"}},
+		notation.Plain: {notation.None: {"1,250"}, notation.Other: {"12,50"}, notation.Ambiguous: {"1.250"}},
 		"dd/MM/yyyy": {
 			notation.None:       {"", "03/03/2027", "2027-03-04", "15/15/2027", "soon"},
 			notation.Ambiguous:  {"03/04/2027", "3/4/2027 10:00"},
 			notation.Configured: {"15/03/2027", "15/3/2027 10:00"},
-			notation.Other:      {"03/15/2027", "15.03.2027", "03.03.2027", "03/04/27"},
+			notation.Other:      {"03/15/2027", "03.15.2027"},
+			notation.Respelled:  {"15.03.2027", "03.03.2027", "03/04/27"},
 		},
 		"MM/dd/yy HH:mm": {notation.Configured: {"03/15/27 10:00"}, notation.Other: {"15/03/27 10:00"}},
 		"ddMMyyyy":       {notation.Configured: {"15032027"}, notation.Other: {"03152027"}, notation.Ambiguous: {"03042027"}},
@@ -87,18 +90,25 @@ func TestConflicts(t *testing.T) {
 		table, want string
 		read        int
 	}{
-		"two values":                 {number, "3.125 12.50 7 0.5", "0", 4},
-		"one typing error":           {number, "3.125 12.50 7", "", 3},
-		"confirmed late":             {number, "12.50 0.5 7 1,5 2.5", "", 4},
-		"two values of one record":   {number, "3.125 12.50+0.5", "", 2},
-		"number cells":               {number, "12.50 0.5 #1.5 7", "", 3},
-		"integer cells":              {number, "#3125 12.50 0.5", "0", 3},
-		"one of several columns":     {numbers, "1,5;52.52;1 2,5;9.5;2", "1", 2},
-		"short file":                 {invoice, "03/04/2027;7 03/15/2027;8 03/03/2027;3.125 03/03/2027;12.50", "01", 4},
-		"one mistyped record":        {invoice, "03/04/2027;3.125 03/15/2027;12.50", "", 2},
-		"nothing would be misread":   {invoice, "03/15/2027;8 03/03/2027;12.50", "", 2},
-		"errors beside confirmation": {numbers, "1,5;1.000;1 2;1.5;2 3;4;2.5", "", 3},
-		"every column confirmed":     {invoice, "15/03/2027;1 01/02/2027;2,5 03/15/2027;1.5 03/16/2027;2.5", "", 2},
+		"two values":                   {number, "12.50 7 0.5", "0", 3},
+		"one value and a misread":      {number, "3.125 2.5 1.250", "0", 3},
+		"one typing error":             {number, "3 12.50 7", "", 3},
+		"typing error, confirmed":      {number, "3.125 12.50 7,5", "", 3},
+		"typing error that confirms":   {number, "12.50 0.5 1,5 2.375", "0", 4},
+		"errors beside a confirmation": {number, "12.50 0.5 1,5", "", 3},
+		"two values of one record":     {number, "3 12.50+0.5", "", 2},
+		"misread in the same record":   {number, "12.50+2.375", "0", 1},
+		"number cells":                 {number, "12.50 0.5 #1.5 7", "", 4},
+		"integer cells":                {number, "#3125 12.50 0.5", "0", 3},
+		"one of several columns":       {numbers, "1,5;52.52;1 2,5;9.5;2", "1", 2},
+		"misread in another column":    {numbers, "12.50;1;1 2;2.375;1", "0", 2},
+		"another column confirms":      {numbers, "1,5;1.000;1 2;3;2.5", "", 2},
+		"short file":                   {invoice, "03/04/2027;7 03/15/2027;8 03/03/2027;3.125 03/03/2027;12.50", "01", 4},
+		"nothing would be misread":     {invoice, "03/15/2027;8 03/03/2027;12.50", "", 2},
+		"one date with dots":           {invoice, "03/04/2027;8 15.03.2027;9", "", 2},
+		"every column confirmed":       {invoice, strings.Repeat("15/03/2027;2,5 ", 12), "", 10},
+		"no decimal mark":              {[]string{notation.Plain}, "1.250 2,5", "0", 2},
+		"integers without a mark":      {[]string{notation.Plain}, strings.Repeat("7 ", 1200), "", 1000},
 	} {
 		if got, read := conflicts(c.reads, c.table); got != c.want || read != c.read {
 			t.Errorf("%s: got the columns %q after %d rows; want %q after %d", name, got, read, c.want, c.read)
@@ -142,27 +152,53 @@ func TestParts(t *testing.T) {
 	}
 }
 
-// A file in the configured notation passes with any one typing error. In the other one, it fails once two values show that.
-func TestGeneratedFiles(t *testing.T) {
+// spelling is a value in the configured notation and in the other one.
+type spelling struct {
+	own, other string
+	ambiguous  bool // either text is valid in both, with different meanings
+}
+
+func randomSpelling(random *rand.Rand, read string) spelling {
+	if read == "comma" {
+		places := random.IntN(4)
+		text := strconv.FormatFloat(1+998*random.Float64(), 'f', places, 64)
+		return spelling{strings.Replace(text, ".", ",", 1), text, places == 3}
+	}
+	day, month := 1+random.IntN(18), 1+random.IntN(12)
+	return spelling{fmt.Sprintf("%02d/%02d/2027", day, month), fmt.Sprintf("%02d/%02d/2027", month, day), day <= 12 && day != month}
+}
+
+// The model knows in which notation each value was written. A column in the other one must fail if a value would be
+// misread and more values show that than one typing error hides. A column in the configured one passes with one typing
+// error, unless that is its only evidence and a value is ambiguous.
+func TestGeneratedColumns(t *testing.T) {
 	t.Parallel()
 	random := testkit.Rand(t)
-	for range 500 {
-		var own, other []string
-		shown := 0
-		for range 1 + random.IntN(6) {
-			day, month := 1+random.IntN(28), 1+random.IntN(12)
-			own = append(own, fmt.Sprintf("%02d/%02d/2027", day, month))
-			other = append(other, fmt.Sprintf("%02d/%02d/2027", month, day))
-			if day > 12 {
-				shown++
+	for range 5000 {
+		read, inOther, hasTypo := []string{"comma", "dd/MM/yyyy"}[random.IntN(2)], random.IntN(2) == 0, random.IntN(2) == 0
+		var cells []string
+		var evident, typos, ambiguous int
+		for range 1 + random.IntN(1+random.IntN(30)) {
+			value := randomSpelling(random, read)
+			isEvident := !value.ambiguous && value.own != value.other
+			isTypo := isEvident && hasTypo && typos == 0
+			cells = append(cells, map[bool]string{false: value.own, true: value.other}[inOther != isTypo])
+			switch {
+			case isTypo:
+				typos++
+			case isEvident:
+				evident++
+			case value.ambiguous:
+				ambiguous++
 			}
 		}
-		own[random.IntN(len(own))] = "03/15/2027"
-		if got, _ := conflicts([]string{"dd/MM/yyyy"}, strings.Join(own, " ")); got != "" {
-			t.Fatalf("%v fails because of one typing error", own)
+		random.Shuffle(len(cells), func(i, j int) { cells[i], cells[j] = cells[j], cells[i] })
+		want := ambiguous > 0 && evident < typos
+		if inOther {
+			want = ambiguous > 0 && evident > typos || typos == 0 && evident > 1
 		}
-		if got, _ := conflicts([]string{"dd/MM/yyyy"}, strings.Join(other, " ")); (got != "") != (shown >= 2) {
-			t.Fatalf("%v: got the columns %q with %d days above 12", other, got, shown)
+		if got, _ := conflicts([]string{read}, strings.Join(cells, " ")); (got != "") != want {
+			t.Fatalf("%s, %v: got the conflicts %q; want a failure: %t", read, cells, got, want)
 		}
 	}
 }

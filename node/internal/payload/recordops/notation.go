@@ -80,11 +80,11 @@ func findMismatch(ctx context.Context, source records.Source, options records.Op
 
 // examine passes the records of a document to a check, except for the lines below its table.
 func examine(ctx context.Context, d records.Document, check *notation.Check, skipLast int) error {
-	var held []records.Record
+	rows := body{Document: d, skipLast: skipLast}
 	var current recordValues
 	for number := 1; !check.Done(); number++ {
-		record, err := d.Next()
-		if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
+		record, err := rows.Next()
+		if rows.ended {
 			return nil
 		}
 		if err != nil {
@@ -93,13 +93,8 @@ func examine(ctx context.Context, d records.Document, check *notation.Check, ski
 		if number%batchRecords == 0 && ctx.Err() != nil {
 			return ctx.Err()
 		}
-		held = append(held, record)
-		if len(held) <= skipLast {
-			continue
-		}
-		current.set(d.Format, held[0].Value)
-		check.Add(notation.Position{Record: number, Line: held[0].Line}, &current)
-		held = held[:copy(held, held[1:])]
+		current.set(d.Format, record.Value)
+		check.Add(notation.Position{Record: number, Line: record.Line}, &current)
 	}
 	return nil
 }

@@ -36,6 +36,8 @@ type openArgs struct {
 	NoHeader  bool         `json:"noHeader"`
 	Skip      int          `json:"skip"`
 	SkipLast  int          `json:"skipLast"`
+	Footer    string       `json:"footer"`
+	Sample    bool         `json:"sample"` // it may be only the start of a file, so it is not read ahead for its footer
 
 	Quote         string `json:"quote"`
 	BytePositions bool   `json:"bytePositions"`
@@ -134,10 +136,16 @@ func (s *session) open(ctx context.Context, a openArgs) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	input := tables{source: source, options: options, skipLast: a.SkipLast, footer: a.Footer}
+	if a.SkipLast > 0 && !a.Sample {
+		if err := input.requireFooters(ctx); err != nil {
+			return nil, readError(err)
+		}
+	}
 	s.reader.close()
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx)) // reading outlasts this operation
-	s.reader = &reader{ids: s.ids, skipLast: a.SkipLast, cancel: cancel, batches: make(chan json.RawMessage)}
-	go s.reader.run(ctx, source, options)
+	s.reader = &reader{ids: s.ids, input: input, checksFooter: a.Sample, cancel: cancel, batches: make(chan json.RawMessage)}
+	go s.reader.run(ctx)
 	return true, nil
 }
 
@@ -177,6 +185,14 @@ var settingNames = strings.NewReplacer(
 )
 
 func reason(err error) string { return settingNames.Replace(records.Reason(err)) }
+
+// unlessInvalid returns an error only if the content is unavailable.
+func unlessInvalid(err error) error {
+	if _, unavailable := errors.AsType[*records.ReadError](err); unavailable {
+		return err
+	}
+	return nil
+}
 
 // readError distinguishes unavailable content, which is retried, from invalid content.
 func readError(err error) error {

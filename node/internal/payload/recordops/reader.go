@@ -28,11 +28,12 @@ const (
 
 // reader parses the next batch while the script processes the previous one.
 type reader struct {
-	ids      *identifier
-	skipLast int
-	cancel   context.CancelFunc
-	batches  chan json.RawMessage
-	err      error // valid once batches is closed
+	ids          *identifier
+	input        tables
+	checksFooter bool // that was not done ahead
+	cancel       context.CancelFunc
+	batches      chan json.RawMessage
+	err          error // valid once batches is closed
 }
 
 // batch is the SDK's Batch.
@@ -43,6 +44,7 @@ type batch struct {
 	Columns []string       `json:"columns,omitempty"`
 	Errors  map[int]string `json:"errors,omitempty"`
 	Skipped int            `json:"skipped"`
+	Total   bool           `json:"total,omitempty"`
 	End     string         `json:"end,omitempty"`
 
 	records []byte // each followed by a comma
@@ -73,49 +75,51 @@ func (r *reader) close() {
 	}
 }
 
-func (r *reader) run(ctx context.Context, source records.Source, options records.Options) {
+func (r *reader) run(ctx context.Context) {
 	defer close(r.batches)
 	defer func() {
 		if p := recover(); p != nil {
 			r.err = fmt.Errorf("the parser failed: %v", p)
 		}
 	}()
-	file, err := records.Open(ctx, source, options)
+	file, err := records.Open(ctx, r.input.source, r.input.options)
 	r.err = err
 	if err != nil {
 		return
 	}
 	defer file.Close()
 	file.UseTextRows()
-	for r.err == nil {
+	for index := 0; r.err == nil; index++ {
 		d, err := file.Next()
 		if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
 			return
 		}
-		r.err = err
 		if err == nil {
-			r.err = r.read(ctx, file, d)
+			err = r.read(ctx, file, index, d)
 		}
-		if r.err != nil && d.Entry != "" {
-			r.err = fmt.Errorf("%s: %w", d.Entry, r.err)
-		}
+		r.err = inEntry(d, err)
 	}
 }
 
+// inEntry adds the name of an archive's entry to an error.
+func inEntry(d records.Document, err error) error {
+	if err == nil || d.Entry == "" {
+		return err
+	}
+	return fmt.Errorf("%s: %w", d.Entry, err)
+}
+
 // read sends at least one batch, so that the columns of a table without rows are checked too.
-func (r *reader) read(ctx context.Context, file *records.File, d records.Document) error {
-	var held []records.Record
+func (r *reader) read(ctx context.Context, file *records.File, index int, d records.Document) error {
+	rows := &body{Document: d, skipLast: r.input.skipLast}
 	for b := (batch{}); ; {
-		record, err := d.Next()
-		if err == io.EOF { //nolint:errorlint // see run
-			b.Skipped, b.End = len(held), endOf(file, d, b)
-			return r.send(ctx, d, b)
+		record, err := rows.Next()
+		if rows.ended {
+			b.Skipped, b.End = len(rows.held), endOf(file, d, b)
+			return r.sendLast(ctx, index, rows, b)
 		}
 		if err != nil {
 			return err
-		}
-		if held = append(held, record); len(held) <= r.skipLast {
-			continue
 		}
 		if len(b.IDs) == batchRecords || len(b.records) >= batchBytes {
 			if err := r.send(ctx, d, b); err != nil {
@@ -123,11 +127,24 @@ func (r *reader) read(ctx context.Context, file *records.File, d records.Documen
 			}
 			b = batch{records: b.records[:0]}
 		}
-		if err := r.add(&b, d, held[0]); err != nil {
-			return fmt.Errorf("line %d: %w", held[0].Line, err)
+		if err := r.add(&b, d, record); err != nil {
+			return fmt.Errorf("line %d: %w", record.Line, err)
 		}
-		held = held[:copy(held, held[1:])]
 	}
+}
+
+// sendLast examines the end of a table, and sends its last batch.
+func (r *reader) sendLast(ctx context.Context, index int, rows *body, b batch) (err error) {
+	if r.checksFooter && len(rows.held) > 0 {
+		err = r.input.requireFooter(ctx, index, rows.Document, rows.last, rows.held[0])
+	}
+	if err == nil && len(b.IDs) > 0 {
+		b.Total, err = r.input.endsWithTotal(ctx, index, rows.Document, rows.last)
+	}
+	if err != nil {
+		return err
+	}
+	return r.send(ctx, rows.Document, b)
 }
 
 // endOf describes how a document ends. Its last batch has its last record, if there is one.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"signalbox.internal/node/internal/payload/notation"
 	"signalbox.internal/node/service"
 )
 
@@ -30,6 +31,8 @@ type session struct {
 
 	grouped  *groupReader // nil until all groups are complete
 	unpacked int          // files
+
+	rowChecks map[string]*notation.Check // by scope
 }
 
 // Close implements [io.Closer].
@@ -94,6 +97,7 @@ func Operations(tempDir string) map[string]service.Operation {
 		},
 		"records.open":          operation(sessions, (*session).open),
 		"records.checkNotation": operation(sessions, (*session).checkNotation),
+		"records.checkRows":     operation(sessions, (*session).checkRows),
 		"records.next":          operation(sessions, (*session).next),
 		"records.matches":       operation(sessions, (*session).matches),
 		"records.sniff":         operation(sessions, (*session).sniff),

@@ -140,6 +140,9 @@ func (f *File) list(limits archive.Limits) error {
 	return nil
 }
 
+// Skip omits the next documents, without opening them.
+func (f *File) Skip(count int) { f.documents = f.documents[min(count, len(f.documents)):] }
+
 // Next closes the current document and opens the next. It returns io.EOF after the last.
 func (f *File) Next() (Document, error) {
 	f.Close()

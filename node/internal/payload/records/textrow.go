@@ -34,6 +34,9 @@ func (r *TextRow) Field(column string) string {
 	return ""
 }
 
+// Fields returns the texts of all columns. The caller must not change them.
+func (r *TextRow) Fields() []string { return r.fields }
+
 // AppendJSON appends the JSON of [TextRow.Object].
 func (r *TextRow) AppendJSON(out []byte) []byte {
 	for i, field := range r.fields {

@@ -18,6 +18,9 @@ const (
 	causeMemoryFull = "memory_full"
 )
 
+// causeTotalsRow rejects the last row of a table.
+const causeTotalsRow = "totals_row"
+
 // The causes with which an HL7 target rejects a record.
 const (
 	causeHL7Rejected       = "hl7_rejected" // code, text
@@ -45,6 +48,7 @@ var reasonPatterns = []struct {
 	{base.CauseResponseField, regexp.MustCompile(`^(?P<target>[^"]+?): the request succeeded, but its response lacks the field (?P<field>.+?) \(it `)},
 	{causeKeyEmpty, regexp.MustCompile(`^the key for detecting changes is empty`)},
 	{causeMemoryFull, regexp.MustCompile(`^the integration remembers the maximum number of keys`)},
+	{causeTotalsRow, regexp.MustCompile(`^the row is the total of the rows above it`)},
 	{causeHL7Rejected, regexp.MustCompile(`^[^":]+: the receiver rejected the message with (?P<code>\w+): (?P<text>.+)$`)},
 	{causeHL7Unacknowledged, regexp.MustCompile(`^[^":]+: the receiver did not acknowledge the message`)},
 	{base.CauseMailUnconfirmed, regexp.MustCompile(`^[^":]+: the server did not confirm the mail`)},

@@ -802,5 +802,9 @@
       meaning: A warning that a column is read with another notation than the others. Check that its values are no typing errors.
     - code: fields_truncated
       meaning: The sample has more fields than can be listed.
+    - code: fixed_columns
+      meaning: The sample has fixed-width lines. Set `source.columns`.
+    - code: interchange
+      meaning: A warning that the sample is EDIFACT or X12, which is read as one text.
     - code: required
       meaning: A preview reports that a setting is still to be chosen, such as the fields of a group.

@@ -59,7 +59,7 @@ function Reading({ kind }: { kind: string }) {
   const { draft: { model: { source }, analysis }, set } = useEditing()
   const { format = '' } = source
   const reformat = (next: string) => {
-    for (const name of ['records', 'delimiter', 'sheet', 'columns', 'no_header', 'skip', 'skip_last', 'quote', 'byte_positions', 'record_length']) set(['source', name], undefined)
+    for (const name of ['records', 'delimiter', 'sheet', 'columns', 'no_header', 'skip', 'skip_last', 'footer', 'quote', 'byte_positions', 'record_length']) set(['source', name], undefined)
     if (next === 'bytes' || format === 'bytes') set(['source', 'entries'], undefined)
     if (source.request && next !== (format || 'json')) set(['source', 'request'], { ...source.request, records: undefined, paging: undefined })
     set(['source', 'format'], next)
@@ -123,6 +123,7 @@ function MoreReading() {
         {(channel || downloads) && format !== 'xlsx' && <Text at={['source', 'charset']} label="builder.reading.charset" placeholder="UTF-8" offers={charsets} />}
         {isTable && <Count at={['source', 'skip']} label="builder.reading.skip" placeholder="0" />}
         {isTable && <Count at={['source', 'skip_last']} label="builder.reading.skipLast" placeholder="0" />}
+        {(isTable || !!source.footer) && <Text at={['source', 'footer']} label="builder.reading.footer" placeholder={t('builder.detected')} />}
         {(channel || source.request) && <Text at={['source', 'entries']} label="builder.reading.entries" placeholder="*.csv" />}
         <Text at={['source', 'zone']} label="builder.source.zone" placeholder="UTC" offers={zoneNames()} />
         <Choice at={['source', 'on_empty']} label="builder.reading.empty" group="empty" values={['skip', 'write', 'fail']} />

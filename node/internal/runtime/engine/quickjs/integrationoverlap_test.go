@@ -130,10 +130,10 @@ func (l *tableLoad) load(ctx context.Context, name string, values map[int]string
 	var file strings.Builder
 	file.WriteString("k,v,padding\n")
 	padding := strings.Repeat("x", 2600) // a batch ends at 256 KiB
-	for i := range 230 {
+	for i := range 229 {
 		fmt.Fprintf(&file, "%d,%s,%s\n", i%220, values[i], padding)
 	}
-	input, _ := json.Marshal(file.String())
+	input, _ := json.Marshal(file.String() + "End\n")
 	l.log, l.started, l.written = nil, 0, ""
 	out, err := l.invoker.Invoke(ctx, &service.Call{Service: name, Input: input, Message: &service.Message{ID: "m"}})
 	return append(l.log, fmt.Sprint(string(out), err))

@@ -35,6 +35,8 @@ export interface Item {
   /** By the index of the target; undefined if the record is skipped or invalid. */
   results: Data[][] | undefined;
   problem?: Problem;
+  /** It is rejected as the totals row of its table, so it has no key and belongs to no group. */
+  isTotal?: boolean;
   /** A target whose mail is incomplete. It becomes the problem once the later targets have the record. */
   incomplete?: { target: string; problem: Problem };
   /** The number and the records of a group's members. */

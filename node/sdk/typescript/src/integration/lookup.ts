@@ -3,6 +3,7 @@ import { Invalid } from "./errors";
 import { BatchQuery } from "./lookupbatch";
 import { type Find, LookupCache } from "./lookupcache";
 import { columnsOf, type LookupTable, mysqlValue } from "./lookupsql";
+import { type ColumnNotation, LookupNotation } from "./notation";
 import { select } from "./query";
 import { describeValues, invalidValue, rejecting, unsendable } from "./refusal";
 import { bodyOf, type GetOptions, getRecords, recordsOf, refusalText, splitParams } from "./responses";
@@ -23,6 +24,8 @@ export interface LookupOptions {
   onMissing?: "reject" | "skip" | "empty";
   onSeveral?: "reject" | "first";
   each?: readonly (string | 0)[];
+  /** The fields of the row that are read in a notation of their own. */
+  notations?: readonly ColumnNotation[];
 }
 
 /** An API would ignore an empty filter and return every record. */
@@ -106,8 +109,10 @@ export const lookup = (field: string, options: LookupOptions): Step => ({
     const { table, params, each, onMissing = "reject", onSeveral = "reject" } = options;
     const fields = run.preview ? undefined : options.fields;
     const cache = new LookupCache(run, finder(run, options), fields);
+    const notation = options.notations && new LookupNotation(run, field, options.notations);
     let missing = false;
     const match: Match = (values, rows = cache.find(values)) => {
+      notation?.add(rows[0]);
       if (rows.length === 1) return rows[0];
       if ((rows.length === 0 ? onMissing : onSeveral) === "reject") {
         throw new Invalid(`the lookup "${field.slice(1)}"${table === undefined ? "" : ` in ${table.table}`} has ${rows.length === 0 ? "no match" : "several matches"} for ${describeValues(values)}`);
@@ -119,6 +124,7 @@ export const lookup = (field: string, options: LookupOptions): Step => ({
     const add = query === undefined
       ? compute(field, (record, meta, ctx, item) => match(params(record, meta, ctx, item)), each).start(run)
       : inBatches(run, field, options, (keys) => cache.findAll(keys, query), match);
+    if (notation) add.verify = () => { notation.verify(); };
     if (onMissing !== "skip") return add;
     const addOrSkip: Transform = (record, meta) => {
       missing = false;
@@ -126,6 +132,7 @@ export const lookup = (field: string, options: LookupOptions): Step => ({
       return missing ? undefined : result;
     };
     if (add.announce) addOrSkip.announce = add.announce;
+    if (add.verify) addOrSkip.verify = add.verify;
     return addOrSkip;
   },
 });

@@ -30,6 +30,8 @@ export interface MessageOptions {
   noHeader?: boolean;
   skip?: number;
   skipLast?: number;
+  /** The text with which the first line below the table starts. */
+  footer?: string;
   decimal?: string;
   /** The columns that a table must have. */
   expect?: readonly string[];
@@ -88,7 +90,7 @@ function* read(run: RunInfo, blob: Blob, options: MessageOptions): Iterable<Batc
     yield { records: [{ content: blob, size: blob.size }], ...named };
     return;
   }
-  run.records.open(inputOf(blob, options));
+  run.records.open({ ...inputOf(blob, options), sample: run.preview });
   let count = 0;
   for (let batch = run.records.next(); batch !== null; batch = run.records.next()) {
     count += batch.records.length;
@@ -143,6 +145,8 @@ export function message(
 ): Source {
   const { format = "json", attachments, expect = [] } = options;
   const checkNotation = notationCheck(notations?.concat(parts));
+  // The values that contradict a notation can be in elements that a condition skips.
+  const checksOneRecord = notations?.concat(parts).some((column) => column.read !== "plain") === true;
   const selection = { only, onlyFiles, format };
   const check = (records: Data[]): ShapeChanged | undefined =>
     expect.length === 0 ? undefined : records.map((record) => checkColumns(Object.keys(record ?? {}), expect)).find(Boolean);
@@ -167,7 +171,7 @@ export function message(
     } else {
       if (!run.preview) run.records.checkInput();
       const all = select(run, format === "hl7" && !options.exactHl7 ? withoutLayout(input) : input, options);
-      if (all.length > 1) checkNotation(run, { format: "json", records: options.records }, "");
+      if (all.length > 1 || checksOneRecord) checkNotation(run, { format: "json", records: options.records }, "");
       for (let i = 0; i < all.length; i += batchSize) {
         const records = asObjects(all.slice(i, i + batchSize), format);
         yield { records, changed: check(records) };

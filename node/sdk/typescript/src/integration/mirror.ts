@@ -269,7 +269,7 @@ export class Mirror {
   private unmappedKeys({ keys, selectedKeys = keys, steps = 0 }: Mirroring, item: Item): Data[] {
     const { metaOf, run: { ctx } } = this;
     const { problem } = item;
-    if (!problem && !item.unchanged && !item.results) return [];
+    if (item.isTotal || (!problem && !item.unchanged && !item.results)) return [];
     try {
       if (!problem) return selectedKeys(item.record, metaOf(item), ctx);
       if (stepsPassed(problem.stage) >= steps) return keys(item.record, metaOf(item), ctx);

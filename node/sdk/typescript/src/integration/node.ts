@@ -4,7 +4,7 @@ import type { Compared, Digested, Remembered } from "./changed";
 import type { Problem } from "./item";
 import type { Begun, Ledger } from "./ledger";
 import type { MirrorCall } from "./mirrorcall";
-import type { ColumnNotation, Mismatch } from "./notation";
+import type { ColumnNotation, Mismatch, RowVerdict } from "./notation";
 import type { Batch, Data } from "./types";
 
 interface Engine {
@@ -128,6 +128,11 @@ export class Records {
   /** Reads ahead in a blob, or else in the call's input, until each column has shown its notation. */
   checkNotation(input: object, columns: readonly ColumnNotation[]): Mismatch | null {
     return host("records.checkNotation", { session: this.#session, args: { input, columns } }) as Mismatch | null;
+  }
+
+  /** Adds rows to the check of a scope, after the `first` earlier ones. */
+  checkRows(scope: string, columns: readonly ColumnNotation[], rows: readonly Data[], first: number): RowVerdict {
+    return host("records.checkRows", { session: this.#session, args: { scope, columns, rows, first } }) as RowVerdict;
   }
 
   /** Only with `charset` does it read more than the ends of the blob. */

@@ -1,14 +1,14 @@
-// Fails a file whose numbers or dates are written in another notation. Some of its values would be valid in both,
-// and be stored with the wrong meaning.
+// Fails an input whose numbers or dates are written in another notation. Some of its values would be valid in
+// both, and be stored with the wrong meaning.
 import { excerpt } from "./convertpaths";
 import { Invalid } from "./errors";
 import { declaredNotations } from "./node";
-import type { RunInfo } from "./types";
+import type { Data, RunInfo } from "./types";
 
 /** A field of the source that is read as a number or date. */
 export interface ColumnNotation {
   path: readonly string[];
-  /** point, comma or a date pattern. */
+  /** point, comma, plain or a date pattern. */
   read: string;
   /** How its text is changed before it is read. */
   edits?: readonly { part?: TextPart; old?: string; new?: string; before?: string; after?: string }[];
@@ -22,8 +22,21 @@ interface TextPart {
   length?: number;
 }
 
+interface Example {
+  line: number;
+  value: string;
+}
+
 interface Conflict extends ColumnNotation {
-  examples: { line: number; value: string }[];
+  examples: Example[];
+  misread?: Example;
+}
+
+/** What the rows so far show. */
+export interface RowVerdict {
+  conflicts?: Conflict[];
+  /** Further rows cannot change it. */
+  done: boolean;
 }
 
 /** The columns of a file that prove another notation. */
@@ -37,11 +50,21 @@ export interface Mismatch {
 export type NotationCheck = (run: RunInfo, input: object, name: string) => void;
 
 const maxCited = 5;
+const batchSize = 1000;
 
-function describe({ path, read, examples }: Conflict): string {
-  const expected = read === "point" || read === "comma" ? `a decimal ${read}` : `the format ${read}`;
-  const found = examples.map(({ line, value }) => `${excerpt(value)} in line ${line}`).join(" and ");
-  return `the column ${JSON.stringify(path.join("."))} should have ${expected}, but has ${found}`;
+const expectations: { readonly [read: string]: string } = {
+  point: "a decimal point",
+  comma: "a decimal comma",
+  plain: "a decimal point, because no decimal mark is set",
+};
+
+/** `unit` is what the positions count. Without it, they are omitted. */
+function describe(conflicts: Conflict[], unit?: string): string {
+  const cite = ({ line, value }: Example): string => excerpt(value) + (unit === undefined ? "" : ` in ${unit} ${line}`);
+  return conflicts.slice(0, maxCited).map(({ path, read, examples, misread }) => {
+    const consequence = misread === undefined ? "" : `, so ${cite(misread)} could be misread`;
+    return `the column ${JSON.stringify(path.join("."))} should have ${expectations[read] ?? `the format ${read}`}, but has ${examples.map(cite).join(" and ")}${consequence}`;
+  }).join("; ");
 }
 
 /** Returns the check of some columns. Code from earlier releases lists none, so the node then derives them. */
@@ -52,7 +75,55 @@ export function notationCheck(listed: readonly ColumnNotation[] | undefined): No
     const mismatch = columns.length === 0 ? null : run.records.checkNotation(input, columns);
     if (mismatch === null) return;
     const subject = (mismatch.file ?? name) || "the input";
-    const details = mismatch.conflicts.slice(0, maxCited).map(describe).join("; ");
-    throw new Invalid(`${subject} has another notation, so this attempt wrote nothing: ${details}; save it with the expected notation, or edit the integration`);
+    const details = describe(mismatch.conflicts, "line");
+    throw new Invalid(`${subject} has another notation, so this attempt wrote nothing: ${details}; save it with the expected notation, or change source.decimal or source.date_format`);
   };
+}
+
+/** Returns a function that examines further rows, and returns the conflicts of all so far. */
+function rowCheck(run: RunInfo, scope: string, columns: readonly ColumnNotation[]): (rows: Data[]) => Conflict[] | undefined {
+  let verdict: RowVerdict = { done: columns.length === 0 };
+  let count = 0;
+  return (rows) => {
+    for (let i = 0; i < rows.length && !verdict.done; i += batchSize) verdict = run.records.checkRows(scope, columns, rows.slice(i, i + batchSize), count + i);
+    count += rows.length;
+    return verdict.conflicts;
+  };
+}
+
+/** Passes on the rows of a query or of JSON pages, and throws Invalid after the last if they have another notation. */
+export function* inNotation(run: RunInfo, lists: Iterable<Data[]>, columns: readonly ColumnNotation[]): Iterable<Data[]> {
+  const check = rowCheck(run, "source", columns);
+  let conflicts: Conflict[] | undefined;
+  for (const list of lists) {
+    conflicts = check(list);
+    yield list;
+  }
+  if (conflicts === undefined) return;
+  throw new Invalid(`the input has another notation, so this attempt wrote nothing: ${describe(conflicts, "record")}; correct the values, or change source.decimal or source.date_format`);
+}
+
+/** Checks the rows that a lookup finds. Each counts once, however many records it matches. */
+export class LookupNotation {
+  readonly #name: string;
+  readonly #check: (rows: Data[]) => Conflict[] | undefined;
+  readonly #seen = new WeakSet<object>();
+  readonly #unchecked: Data[] = [];
+
+  constructor(run: RunInfo, field: string, columns: readonly ColumnNotation[]) {
+    this.#name = field.slice(1);
+    this.#check = rowCheck(run, field, columns);
+  }
+
+  add(row: Data): void {
+    if (row === undefined || this.#seen.has(row)) return;
+    this.#seen.add(row);
+    this.#unchecked.push(row);
+  }
+
+  /** Throws Invalid if the rows so far have another notation. */
+  verify(): void {
+    const conflicts = this.#check(this.#unchecked.splice(0));
+    if (conflicts) throw new Invalid(`the rows of the lookup "${this.#name}" have another notation: ${describe(conflicts)}; correct the values, or change the field's read`);
+  }
 }

@@ -1,5 +1,6 @@
 import { type Ctx, hash, type HttpRequest, type HttpResponse, ServiceError } from "@signalbox/sdk";
 import { Envelope } from "./envelope";
+import type { ColumnNotation } from "./notation";
 import { prefetch } from "./prefetch";
 import { apiFailure, bodyOf, type GetOptions, getRecords, recordsOf, type ResponsePath, splitParams, valuesAt } from "./responses";
 import type { Data, Meta, RunInfo, Source } from "./types";
@@ -22,6 +23,7 @@ export interface PagesOptions extends GetOptions {
   paging?: Paging;
   /** Accepts a last response that announces further records. */
   allowPartial?: boolean;
+  notations?: readonly ColumnNotation[];
 }
 
 const defaultMaxPages = 10_000;
@@ -174,7 +176,7 @@ class Pager {
 export const pages = (options: PagesOptions): Source => (run) => {
   const { connection, path = "", params, paging } = options;
   const request = { path, ...splitParams(path, params?.(run.meta, run.ctx)) };
-  if (paging === undefined) return prefetch(run, [onlyPage(options, getRecords(options, () => run.ctx.conn.http(connection).request(request)))]);
+  if (paging === undefined) return prefetch(run, [onlyPage(options, getRecords(options, () => run.ctx.conn.http(connection).request(request)))], options.notations);
   const pager = new Pager(run, options, paging, request);
-  return prefetch(run, paging.style === "page" || paging.style === "offset" ? pager.numbered() : pager.linked());
+  return prefetch(run, paging.style === "page" || paging.style === "offset" ? pager.numbered() : pager.linked(), options.notations);
 };

@@ -71,6 +71,8 @@ export interface Batch {
   errors?: { [index: number]: string };
   /** In the last batch of a file or of an archive's entry: it has no records, or whether its text ends with a line break. */
   end?: "empty" | "terminated" | "unterminated";
+  /** Its last record is the totals row of its table. */
+  total?: boolean;
   /** The number of lines below the table. */
   skipped?: number;
   /** A condition on metadata has skipped the input before it was read, so it does not count as empty. */
@@ -94,6 +96,8 @@ export type Transform = ((record: Data, meta: Meta) => Data) & {
   announce?: (record: Data, meta: Meta) => void;
   /** Transforms a batch in the node, if it can. A result is null for a skipped record, and undefined for one that needs a call. */
   evaluate?: (records: Data[]) => Data[] | undefined;
+  /** Runs after each batch. It throws Invalid to fail the run before the batch is written. */
+  verify?: () => void;
 };
 
 /** A step. `start` is called once per run, and holds its state, such as a cache. */

@@ -1,0 +1,159 @@
+// Package footer tells the lines below a table from its records, by their content. It reads no files.
+package footer
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	totalWords = `(?:(?:grand|overall|sub|net|gross|invoice|order)[ -]?)?total(?:s|e|es|t)?|totaal|sum|somme|somma|soma|suma|summa|` +
+		`\pL*summen?|gesamt\pL*|insgesamt|(?:end)?ergebnis|razem|celkem|yhteensä|i alt|összesen|toplam|итого|всего|合计|合計|总计|總計|Σ`
+	footerWords = `end|ende|eof|footer|trailer|trl|count|records?|rows|lines|number of|mean|average|(?:closing )?balance|exported|generated|created|` +
+		`printed|source|note|page|anzahl|datensätze|zeilen|mittelwert|durchschnitt|\pL*saldo|kontostand|exportiert|erstellt|gedruckt|stand|quelle|hinweis|seite`
+)
+
+var (
+	totalLabel  = regexp.MustCompile(`(?i)^[^\pL]*(?:` + totalWords + `)(?:\PL|$)`)
+	footerLabel = regexp.MustCompile(`(?i)^(?:[#*=_-]{3}|# |[^\pL]*(?:` + totalWords + `|` + footerWords + `)(?:\PL|$))`)
+	// countLine matches a trailer such as T000012 or "TRL;12". Its group is the number.
+	countLine = regexp.MustCompile(`^\pL{1,10}(?:[^\pL\d]+|00)(\d{1,12})[^\pL\d]*$`)
+)
+
+// Row is a line of a table.
+type Row struct {
+	Cells []string // trimmed, by column; a number cell of a workbook has a decimal point
+	Text  string   // the whole line, if it can have words that cross the columns; otherwise empty
+	// Irregular is set if the line does not have the table's columns, so that its cells can be in any of them.
+	Irregular bool
+}
+
+// label returns the first cell that is neither empty nor a number.
+func (r Row) label() string {
+	for _, cell := range r.Cells {
+		if cell != "" && !amountOf(cell).isNumber() {
+			return cell
+		}
+	}
+	return ""
+}
+
+func (r Row) matches(label *regexp.Regexp) bool {
+	return label.MatchString(r.label()) || label.MatchString(r.Text)
+}
+
+// HasTotalLabel reports whether a row's first text is a word such as Total or Summe.
+func (r Row) HasTotalLabel() bool { return r.matches(totalLabel) }
+
+// StartsWith reports whether a row's first cell that is not empty, or its whole line, starts with a text.
+func (r Row) StartsWith(text string) bool {
+	i := slices.IndexFunc(r.Cells, func(cell string) bool { return cell != "" })
+	return i >= 0 && strings.HasPrefix(r.Cells[i], text) || strings.HasPrefix(strings.TrimSpace(r.Text), text)
+}
+
+// IsRemark reports whether a row is evidently no record of any table: it has none of the columns, is labeled and has
+// other columns, or is one sentence.
+func (r Row) IsRemark() bool {
+	const sentenceWords = 3
+	filled := slices.DeleteFunc(slices.Clone(r.Cells), func(cell string) bool { return cell == "" })
+	switch {
+	case len(filled) == 0:
+		return true
+	case (r.Irregular || len(r.Cells) == 1) && r.matches(footerLabel):
+		return true
+	}
+	return len(filled) == 1 && (r.Irregular || len(r.Cells) > 2) && len(strings.Fields(filled[0])) >= sentenceWords
+}
+
+// Table summarizes the records above a row. The zero value is empty.
+type Table struct {
+	rows    int
+	columns []column
+}
+
+type column struct {
+	sum    total
+	filled int
+}
+
+// Add adds a record.
+func (t *Table) Add(r Row) {
+	t.rows++
+	if r.Irregular {
+		return
+	}
+	for i, cell := range r.Cells {
+		if i == len(t.columns) {
+			t.columns = append(t.columns, column{})
+		}
+		if cell != "" {
+			t.columns[i].filled++
+			t.columns[i].sum.add(amountOf(cell))
+		}
+	}
+}
+
+// hasGap reports whether a row lacks a value that every record has.
+func (t *Table) hasGap(r Row) bool {
+	for i, c := range t.columns {
+		if c.filled == t.rows && (i >= len(r.Cells) || r.Cells[i] == "") {
+			return true
+		}
+	}
+	return r.Irregular
+}
+
+// hasSums reports whether a row has the sums of the records. Its other numbers may be averages if it has a gap.
+// Without one, most must be sums, because a single one can be a coincidence.
+func (t *Table) hasSums(r Row) bool {
+	sums, others := 0, 0
+	for i, cell := range r.Cells {
+		value := amountOf(cell)
+		if !value.isNumber() || value.isZero() {
+			continue
+		}
+		candidates := t.columns
+		if !r.Irregular {
+			candidates = t.columns[min(i, len(t.columns)):min(i+1, len(t.columns))]
+		}
+		if slices.ContainsFunc(candidates, func(c column) bool { return c.sum.equals(value) }) {
+			sums++
+		} else {
+			others++
+		}
+	}
+	return sums > others || sums > 0 && t.hasGap(r)
+}
+
+// IsTotal reports whether a row is labeled as a total, and has the sums of the records.
+func (t *Table) IsTotal(r Row) bool { return r.HasTotalLabel() && t.hasSums(r) }
+
+// IsFooter reports whether a row is a remark, a total, a labeled row with gaps, or a trailer with the number of records.
+func (t *Table) IsFooter(r Row) bool {
+	switch {
+	case r.IsRemark(), t.IsTotal(r):
+		return true
+	case r.matches(footerLabel):
+		return t.rows == 0 || t.hasGap(r) || t.hasCount(r)
+	case r.label() == "" && r.Cells[0] == "":
+		return t.hasGap(r) && t.hasSums(r)
+	}
+	return (t.hasGap(r) || len(r.Cells) == 1) && t.hasCount(r)
+}
+
+// hasCount reports whether a row is only a word and the number of records, which may include a header and the row itself.
+func (t *Table) hasCount(r Row) bool {
+	text := r.Text
+	if text == "" {
+		text = strings.Join(r.Cells, ";")
+	}
+	parts := countLine.FindStringSubmatch(strings.TrimSpace(text))
+	if parts == nil {
+		return false
+	}
+	count, err := strconv.Atoi(parts[1])
+	// A record such as A0004 has its own position, so only a label may count more than the records.
+	return err == nil && (count == t.rows || r.matches(footerLabel) && count > t.rows && count <= t.rows+2)
+}

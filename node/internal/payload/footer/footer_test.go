@@ -1,0 +1,69 @@
+package footer_test
+
+import (
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/internal/payload/footer"
+)
+
+// split returns the table of all lines but the last, and that line.
+func split(text string) (table footer.Table, last footer.Row) {
+	lines := strings.Split(text, "\n")
+	width := strings.Count(lines[0], ";") + 1
+	for i, line := range lines {
+		last = footer.Row{Cells: strings.Split(line, ";")}
+		last.Irregular = len(last.Cells) != width
+		if i < len(lines)-1 {
+			table.Add(last)
+		}
+	}
+	return table, last
+}
+
+func TestLastRow(t *testing.T) {
+	t.Parallel()
+	const records = "A1;Bolt;4;1.200,50\nA2;Nut;6;0,25\n"
+	for text, want := range map[string]struct{ total, footer bool }{
+		records + "Total;;10;1.200,75":          {true, true},
+		records + ";Gesamtsumme:;;1200,75 €":    {true, true},
+		records + "SUMME;netto;10;1.200,75":     {true, true},
+		records + "Grand total;;10;600,38":      {true, true},
+		records + "Total;1200,75":               {true, true},
+		"a;0.1\nb;0.2\nSum;0.30000000000000004": {true, true},
+		"a;$1,000.00\nb;-$250\nTotal;$750.00":   {true, true},
+		records + "Total;;11;":                  {false, true},
+		records + ";;10;1.200,75":               {false, true},
+		records + "Exported on 1 March 2027":    {false, true},
+		records + "All prices are net;;;":       {false, true},
+		records + "T;2":                         {false, true},
+		"a;1\nb;2\nCount;2":                     {false, true},
+		"D1\nD2\nT000002":                       {false, true},
+		records + "Total;Engine oil;3;9,90":     {},
+		records + "Total;Engine oil;10;9,90":    {},
+		records + "A3;Total;10;1.200,75":        {},
+		records + "Totalizer;;10;":              {},
+		records + "Summer tire;;10;":            {},
+		records + "End cap;Steel;1;0,10":        {},
+		records + "A3;;;":                       {},
+		records + "A3;Was":                      {},
+		"a;0\nb;0\nTotal;0":                     {},
+		"a;1\nb;2\nc;3":                         {},
+		"A0001\nA0002\nA0003":                   {},
+	} {
+		table, last := split(text)
+		if total, isFooter := table.IsTotal(last), table.IsFooter(last); total != want.total || isFooter != want.footer {
+			t.Errorf("%q: got total %t and footer %t; want %+v", text, total, isFooter, want)
+		}
+	}
+}
+
+func FuzzLastRow(f *testing.F) {
+	f.Add("a;1,5\nb;2 €\nTotal;3,5")
+	f.Add("a\n;1e999;\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		if table, last := split(text); table.IsTotal(last) && !table.IsFooter(last) {
+			t.Errorf("%q ends with a total that is no footer", text)
+		}
+	})
+}

@@ -1,0 +1,13 @@
+version: 1
+name: stock
+source:
+  channel: {transport: file, connection: inbox}
+  format: fixed
+  columns: sku:1-4,name:5-14,qty:15-20
+targets:
+  - name: stock
+    connection: db
+    sql: {driver: postgres, table: stock, mode: upsert, key: sku}
+    fields:
+      - {to: sku, value: sku}
+      - {to: qty, value: qty, type: decimal}
