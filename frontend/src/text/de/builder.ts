@@ -117,7 +117,7 @@ export const builder = {
   'builder.general.detail': 'Schlüssel und Fehler',
   'builder.group.all': 'Alle Datensätze bilden eine Gruppe',
   'builder.group.by': 'Gruppieren nach',
-  'builder.group.help': 'Eine Gruppe hat die Felder ihres ersten Datensatzes und alle ihre Datensätze in der Liste $rows.',
+  'builder.group.help': 'Eine Gruppe hat alle ihre Datensätze in der Liste $rows. Unterscheiden sie sich in einem Feld, das Sie außerhalb dieser Liste verwenden, wird die Gruppe abgelehnt; mit „Erster Wert“ lassen Sie das zu.',
   'builder.help': 'Wählen Sie einen Teil, um seine Einstellungen und Daten zu sehen.',
   'builder.hl7.add': 'Zu änderndes Feld, etwa MSH-5',
   'builder.hl7.after': 'Nachher',

@@ -116,7 +116,7 @@ export const builder = {
   'builder.general.detail': 'Keys and errors',
   'builder.group.all': 'All records form one group',
   'builder.group.by': 'Group by',
-  'builder.group.help': 'A group has the fields of its first record, and all its records in the list $rows.',
+  'builder.group.help': 'A group has all its records in the list $rows. If they differ in a field that you use outside this list, the group is rejected; add a total “First value” to accept that.',
   'builder.help': 'Select a part to see its settings and its data.',
   'builder.hl7.add': 'Field to change, such as MSH-5',
   'builder.hl7.after': 'After',

@@ -16,7 +16,7 @@ func TestProposedConditions(t *testing.T) {
 	got := conditionsOf(generate.Stages(m), &integrations.PreviewData{Source: integrations.PreviewStage{Records: []json.RawMessage{record}}}, "json")
 	for path, want := range map[string]string{
 		"stock": "decimal false", "due": "date false", "name": "text false", "owner": "text true", "blank": "decimal false", "price": " false",
-		"lines[].no": "decimal false", "$rows[].owner": "text true", "$meta.sender": "text true", "$meta.subject": "text false",
+		"lines[].no": "decimal false", "$rows[].owner": "text true", "$meta.sender": "text false", "$meta.subject": "text false",
 	} {
 		if text := fmt.Sprintf("%s %t", got[path].Type, got[path].IgnoreCase); text != want {
 			t.Errorf("%s: got %q, want %q", path, text, want)

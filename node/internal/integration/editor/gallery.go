@@ -101,7 +101,7 @@ func fromDownload(m *model.Model) {
 
 func fromArchives(m *model.Model) {
 	fromFiles("bytes", "*.zip")(m)
-	m.Source.Entries, m.OnInvalid = "*", "fail"
+	m.Source.Entries = "*"
 }
 
 func fromSchedule(m *model.Model) {
@@ -186,7 +186,7 @@ func toFile(output model.Output) part {
 }
 
 func toCSV(m *model.Model) {
-	toFile(model.Output{Name: m.Name + "-{$meta.time|yyyy-MM-dd}-{$meta.run}.csv", Format: "csv", For: "program"})(m)
+	toFile(model.Output{Name: m.Name + "-{$meta.time|yyyy-MM-dd}-{$meta.run}.csv", Format: "csv"})(m)
 }
 
 func toWorkbook(m *model.Model) {

@@ -106,22 +106,19 @@ func (g *generator) comparedType(at string, c model.Condition, left operand, rig
 		}
 	}
 	startsWithDigit := strings.IndexFunc(strings.TrimLeft(c.Value, "+-"), unicode.IsDigit) == 0
-	if g.require(at+".type", typ) != "" && (c.Other != "" || startsWithDigit) {
-		g.warn(at+".type", "ordered_as_text", "path", c.Field)
+	if typ == "" || c.Other != "" || startsWithDigit {
+		g.fail(at+".type", "type_required", "path", c.Field)
 	}
 	return "text"
 }
 
-// ignoresCase reports whether the operands are compared regardless of case, and warns if a sender's address is not.
+// ignoresCase reports whether the operands are compared regardless of case, as a sender's address always is.
 func (g *generator) ignoresCase(at string, c model.Condition, typ string) bool {
 	applies := typ == "text" && !among(c.Is, emptyTests)
-	switch {
-	case c.IgnoreCase && !applies:
+	if c.IgnoreCase && !applies {
 		g.warn(at+".ignore_case", "inapplicable", "with", "type: text")
-	case !c.IgnoreCase && applies && (c.Field == "$meta.sender" || c.Other == "$meta.sender"):
-		g.warn(at+".ignore_case", "sender_case")
 	}
-	return c.IgnoreCase && applies
+	return applies && (c.IgnoreCase || c.Field == "$meta.sender" || c.Other == "$meta.sender")
 }
 
 func conditionPaths(c model.Condition) []string {

@@ -156,6 +156,7 @@ func (g *generator) listPath(at, text string) model.Path {
 // resolve describes a path at the current stage, and reports it if it cannot exist.
 func (g *generator) resolve(at string, p model.Path) origin {
 	g.noteResponse(at, p)
+	g.noteHeader(p)
 	g.demand.named = append(g.demand.named, g.withinRow(p))
 	text := p.String()
 	if g.grouped && p[0] == rowsPath[0] {

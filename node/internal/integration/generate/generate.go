@@ -155,7 +155,7 @@ func (g *generator) integrationCode() string {
 	}
 	o.set("targets", array(targets))
 	o.option("order", g.order())
-	o.option("onInvalid", g.choice("on_invalid", g.m.OnInvalid, "reject, fail"))
+	o.option("onInvalid", g.onInvalid())
 	o.option("onEmpty", g.choice("source.on_empty", g.m.Source.OnEmpty, "skip, write, fail"))
 	if len(g.uses) > 0 {
 		o.set("uses", arrow("ctx", array(g.uses)))

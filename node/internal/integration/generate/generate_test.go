@@ -135,7 +135,7 @@ func TestProblems(t *testing.T) {
 		{target + "source: {job: {interval: 1h}, sheet: a}", "source.sheet inapplicable warning"},
 		{step("{filter: {expression: 'a); (b'}}"), "steps.0.filter.expression expression"},
 		{step("{filter: {expression: 'await a'}}"), "steps.0.filter.expression expression"},
-		{step("{filter: {field: a, is: less, other: b}}"), "steps.0.filter.type required"},
+		{step("{filter: {field: a, is: less, other: b}}"), "steps.0.filter.type type_required"},
 		{step("{filter: {field: a, is: less, value: '1,5', type: decimal}}"), "steps.0.filter.value constant"},
 		{step("{changed: {}}"), "steps.0.changed.key changed_key"},
 		{step("{changed: {key: a, forget_after: 23h}}"), "steps.0.changed.forget_after changed_retention"},

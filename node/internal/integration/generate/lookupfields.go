@@ -10,6 +10,7 @@ import (
 type demand struct {
 	named      []model.Path // values and lists
 	values     []model.Path // with everything below them
+	header     []model.Path // of a group
 	expression bool         // it can read any field
 	allRows    bool         // a target needs all members of a group at once
 }

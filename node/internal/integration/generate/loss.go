@@ -13,21 +13,12 @@ import (
 
 // warnOfLoss reports valid mappings that omit or erase data. It requires the code of all targets.
 func (g *generator) warnOfLoss() {
-	if s := g.m.Source; (s.Query != nil || s.Request != nil) && g.m.OnInvalid != "fail" && slices.ContainsFunc(g.m.Targets, writesPerRun) {
-		g.warn("on_invalid", "report_partial")
-	}
 	for i, t := range g.m.Targets {
-		// A header may use the first record if the rows are written too.
-		checkGroup := g.grouped && (!g.usesRows || t.Each == rowsPath.String())
 		for j, f := range t.Fields {
 			if f.Value == nil {
 				continue
 			}
 			at, paths := index(index("targets", i)+".fields", j), inputsOf(*f.Value)
-			if k := slices.IndexFunc(paths, g.variesInGroup); k >= 0 && checkGroup {
-				g.warn(at, "group_first", "path", paths[k])
-				checkGroup = false
-			}
 			if len(paths) > 0 && !slices.ContainsFunc(paths, g.isExpected) && storesEmpty(t.SQL, f) {
 				code := "absent_clears"
 				if t.SQL.Mode == "replace" {
@@ -36,22 +27,6 @@ func (g *generator) warnOfLoss() {
 				g.warn(at, code, "path", paths[0], "name", f.To)
 			}
 		}
-	}
-}
-
-// warnOfTrimmedKey reports a key that merges rows which the source's database distinguishes.
-func (g *generator) warnOfTrimmedKey(f field, value operand) {
-	fromDatabase := g.m.Source.Query != nil || transportOf(g.m.Source) == "sql"
-	copiesText := f.Value.From != "" && cmp.Or(f.Type, "text") == "text" && value.typ == "text"
-	if fromDatabase && copiesText && !f.Exact {
-		g.warn(f.at, "key_trimmed", "name", f.To)
-	}
-}
-
-// warnOfRoundedKey reports a key that merges the rows of different times.
-func (g *generator) warnOfRoundedKey(f field) {
-	if among(f.Type, "time, datetime") && f.Round != nil && *f.Round < columns.KeyPlaces {
-		g.warn(f.at, "key_rounded", "name", f.To)
 	}
 }
 
@@ -77,6 +52,15 @@ func changesOffset(zone string) bool {
 	return winter != summer
 }
 
+// onInvalid returns the effective setting. The recipient of a scheduled report cannot tell that it lacks a record.
+func (g *generator) onInvalid() string {
+	chosen := g.choice("on_invalid", g.m.OnInvalid, "reject, fail")
+	if s := g.m.Source; chosen == "" && (s.Query != nil || s.Request != nil || s.QueryRows) && slices.ContainsFunc(g.m.Targets, writesPerRun) {
+		return "fail"
+	}
+	return chosen
+}
+
 func writesPerRun(t model.Target) bool {
 	if t.Mail != nil && t.Mail.Table != nil {
 		return t.Mail.Table.Per != "record"
@@ -94,11 +78,6 @@ func inputsOf(v model.Value) []string {
 		paths = append(paths, inputsOf(arg)...)
 	}
 	return slices.DeleteFunc(paths, func(path string) bool { return path == "" })
-}
-
-func (g *generator) variesInGroup(path string) bool {
-	_, inRows := g.known[rowsPrefix+path]
-	return inRows && !slices.ContainsFunc(g.m.Steps, func(s model.Step) bool { return s.Group != nil && slices.Contains(s.Group.By, path) })
 }
 
 func (g *generator) isExpected(path string) bool {

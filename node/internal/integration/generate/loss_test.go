@@ -15,9 +15,6 @@ func TestWarnsOfLoss(t *testing.T) {
 		{"absent_clears", "", "", "value: b", true},
 		{"absent_clears", "", "", "value: b, retain: true", false},
 		{"absent_clears", "", "", "value: a", false},
-		{"group_first", "{group: {by: [a]}}", "", "value: b", true},
-		{"group_first", "{group: {by: [a]}}", "$rows[]", "value: b", true},
-		{"group_first", "{group: {by: [a]}}", "$rows[]", "value: '$rows[].b'", false},
 	} {
 		m := mustParse(t, "{version: 1, name: x, source: {fields: [{path: a}, {path: b, optional: true}]}, steps: ["+c.steps+
 			"], targets: [{each: '"+c.each+"', sql: {driver: sqlite, mode: upsert, key: [a]}, fields: [{to: a, value: a}, {to: b, "+c.field+"}]}]}")
@@ -36,17 +33,16 @@ func TestWarnsOfLossInReplacedRows(t *testing.T) {
 	}
 }
 
-func TestWarnsOfIncompleteReport(t *testing.T) {
-	for text, want := range map[string]bool{
-		"source: {query: {}}, targets: [{mail: {attachment: {format: xlsx}}}]":    true,
-		"source: {request: {}}, targets: [{file: {format: csv}}]":                 true,
-		"source: {query: {}}, targets: [{file: {format: csv}}], on_invalid: fail": false,
-		"source: {query: {}}, targets: [{file: {format: csv, per: record}}]":      false,
-		"source: {format: csv}, targets: [{file: {format: csv}}]":                 false,
+func TestReportFailsOnInvalid(t *testing.T) {
+	for text, want := range map[string]string{
+		"source: {query: {}}, targets: [{mail: {attachment: {format: xlsx}}}]":      "fail",
+		"source: {request: {}}, targets: [{file: {format: csv}}]":                   "fail",
+		"source: {query: {}}, targets: [{file: {format: csv}}], on_invalid: reject": "reject",
+		"source: {query: {}}, targets: [{file: {format: csv, per: record}}]":        "",
+		"source: {format: csv}, targets: [{file: {format: csv}}]":                   "",
 	} {
-		problems := Validate(mustParse(t, "{"+text+"}"))
-		if slices.ContainsFunc(problems, func(p model.Problem) bool { return p.Code == "report_partial" }) != want {
-			t.Errorf("%s: got %v", text, problems)
+		if got := newGenerator(mustParse(t, "{"+text+"}")).onInvalid(); got != want {
+			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
 }
@@ -68,15 +64,6 @@ func TestWarnsOfRepeatedRowsAndTimes(t *testing.T) {
 			"', sql: {driver: mysql, mode: insert}, fields: [{to: a, value: a, type: datetime, declared: '"+c.declared+"'}]}]}"))
 		if slices.ContainsFunc(problems, func(p model.Problem) bool { return p.Code == c.code }) != c.want {
 			t.Errorf("%+v: got %v", c, problems)
-		}
-	}
-}
-
-func TestWarnsOfTrimmedKey(t *testing.T) {
-	for option, want := range map[string]bool{"": true, "exact: true": false, "type: integer": false} {
-		problems := Validate(mustParse(t, "{source: {query: {}, fields: [a]}, targets: [{sql: {driver: postgres, mode: upsert, key: a}, fields: [{to: a, value: a, "+option+"}]}]}"))
-		if slices.ContainsFunc(problems, func(p model.Problem) bool { return p.Code == "key_trimmed" }) != want {
-			t.Errorf("%q: got %v", option, problems)
 		}
 	}
 }

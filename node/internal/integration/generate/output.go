@@ -14,6 +14,7 @@ func (g *generator) fileWriter(t *target, o object) string {
 	at, out := t.at+".file", t.File
 	o = append(o, g.output(t, at, out)...)
 	o.option("ifExists", g.choice(at+".if_exists", out.IfExists, "fail, replace, rename"))
+	o.option("reserve", g.checkSharedFile(t) && out.IfExists != "replace")
 	if perRecord(out) {
 		t.combined = t.each.list != nil && deepestList(templatePaths(out.Name)) == nil
 		t.envelope = func(s scope, content string) string {
@@ -87,9 +88,6 @@ func (g *generator) csvOptions(at string, out *model.Output) (o object) {
 	g.onlyWith(at+".for", !isCSV && out.For != "", "format: csv")
 	g.onlyWith(at+".header", !isCSV && out.Header != nil, "format: csv")
 	g.onlyWith(at+".line_end", !isCSV && out.LineEnd != "", "format: csv")
-	if isCSV && out.For == "" {
-		g.warn(at+".for", "csv_reader")
-	}
 	o.option("for", g.choice(at+".for", out.For, "program, spreadsheet"))
 	if out.Header != nil {
 		o.set("header", literal(*out.Header))
@@ -114,8 +112,6 @@ func (g *generator) mailWriter(t *target, o object) string {
 	at, m := t.at+".mail", t.Mail
 	g.require(at+".to", strings.Join(m.To, ""))
 	g.require(at+".subject", m.Subject)
-	g.warnOfMixedRecipients(at+".to", m.To)
-	g.warnOfMixedRecipients(at+".cc", m.Cc)
 	g.dependOn("ctx.conn.mail", t.Connection)
 	out := m.Attachment
 	if m.Table != nil {

@@ -46,6 +46,11 @@ var messages = map[string]string{
 	// Notation.
 	"column_type_required": `"{path}" is read with a decimal comma, but a numeric column has a point; list it in source.fields, with the type decimal for a numeric column or text for a text column`,
 
+	// Settings that would choose a value silently.
+	"file_shared":      "is also the file of the target {name}, so one would replace or block the other; choose another name",
+	"group_expression": "uses a group as a whole, so the fields in which its records must agree are unknown; read each one as record.NAME, or in record.$rows",
+	"type_required":    `is required to order "{path}", because as text, 100 comes before 20; set it to decimal or date, or to text if that is intended`,
+
 	// HL7 targets.
 	"hl7_example":        "is required, because the source is not HL7; paste a message as the receiver expects it",
 	"hl7_whole":          "is required with each or a group, because a received message can only be forwarded alone and as a whole",
@@ -84,19 +89,11 @@ var messages = map[string]string{
 	"response_unchecked": `a response such as 200 {"ok": false} counts as written; set error_response to reject, or to accept if that is intended`,
 	"insert_repeats":     "a plain insert can store rows twice if a node or the database connection fails during a run; use upsert with a key",
 	"insert_per_run":     "every run adds all records that it reads, including those of earlier runs; use upsert with a key",
-	"key_trimmed":        "values of the key {name} that differ only in surrounding spaces update the same row; set exact to distinguish them",
-	"key_rounded":        "times of the key {name} that differ only in the removed decimal places of a second update the same row; use a more precise column",
 	"time_repeats":       "the column {name} stores no UTC offset, so an hour is ambiguous when the clocks in {zone} go back; to distinguish such times, set the target's zone to UTC",
 	"absent_clears":      `a record without "{path}" erases the stored value of {name}; set retain to prevent that`,
 	"absent_in_rows":     `rows are replaced, so a record without "{path}" erases the stored value of {name}; set a default or required to prevent that`,
-	"ordered_as_text":    `"{path}" is ordered as text, in which 100 comes before 20; set type to decimal or date, or to text if that is intended`,
-	"sender_case":        "a sender who writes the address in another case does not match; set ignore_case",
-	"csv_reader":         "some text gets an apostrophe that a program would import, and a spreadsheet can misread other text; set for to program or spreadsheet",
 	"changed_keyless":    "without a key, each record is compared with the previous one; if the records describe several things, such as sensors, choose the field that names them",
 	"changed_always":     `"{path}" can differ in every run, so no record would be skipped; list the other fields in compare, or compute it after this step`,
-	"group_first":        `"{path}" is the value of each group's first record only; to write all values, set each to $rows[] and map its fields`,
-	"group_recipient":    `the records are not grouped by "{path}", so the recipient of a group's first record gets those of the others too; add it to the group's by`,
-	"report_partial":     "a report is sent without its invalid records, and its recipient cannot tell; set on_invalid to fail",
 	"order_differs":      "the targets are written in the order {names}, which differs from the list; set order to listed",
 	"copied_back":        "it writes back the values of {names} that the query has read, which undoes changes made during the run; map only the key and the columns to change",
 	"mark_committed":     "it is committed before {name} has the record; if it changes what the query reads, a failed delivery loses rows; list it last, or use the query's connection",

@@ -186,37 +186,51 @@ func (g *generator) group(at string, group model.Group) deferred {
 	}
 	var o, totals object
 	o.set("groupBy", s.arrow(g.shapeCheck(s, "group"), array(keys)))
+	results := make([]operand, len(group.Totals))
 	for i, total := range group.Totals {
-		totals.set("$"+total.Name, g.total(index(at+".totals", i), total).String())
+		var code object
+		code, results[i] = g.total(index(at+".totals", i), total)
+		totals.set("$"+total.Name, code.String())
 	}
 	if len(totals) > 0 {
 		o.set("totals", totals.String())
 	}
-	g.declareGroup(at, group)
+	g.declareGroup(at, group, results)
 	return func() string {
+		if fields := g.headerFields(group); len(fields) > 0 {
+			o.set("header", array(fields))
+		}
 		o.set("rows", literal(g.usesRows || len(g.m.Targets) == 0))
 		o.option("streamed", g.streamsRows())
 		return o.String()
 	}
 }
 
-func (g *generator) total(at string, total model.Total) (o object) {
-	o.option("op", g.requireChoice(at+".op", total.Op, "sum, count, min, max"))
+// total returns the SDK's Total, and describes its result.
+func (g *generator) total(at string, total model.Total) (o object, result operand) {
+	o.option("op", g.requireChoice(at+".op", total.Op, "sum, count, min, max, first"))
+	result = operand{typ: "integer", notation: plain}
 	if total.Op == "count" && total.From == "" {
-		return o
+		return o, result
 	}
 	s := recordScope()
 	value := g.read(s, at+".from", total.From)
-	if total.Op == "count" {
+	switch typ := g.usedType(value, child(nil, "$"+total.Name)); {
+	case total.Op == "count":
 		value.code = g.call("text", value.code) + ` && "1"`
-	} else {
-		value.code = g.convert(at+".from", value, "decimal")
+	case total.Op == "first":
+		result, value.code = value, g.call("text", value.code)
+	case total.Op != "sum" && among(typ, "date, time, datetime"):
+		o.set("type", quote(typ))
+		result.typ, value.code = typ, g.convert(at+".from", value, typ)
+	default:
+		result.typ, result.computed, value.code = "decimal", true, g.convert(at+".from", value, "decimal")
 	}
 	o.set("value", s.arrow(g.shapeCheck(s, total.Name), value.code))
-	return o
+	return o, result
 }
 
-func (g *generator) declareGroup(at string, group model.Group) {
+func (g *generator) declareGroup(at string, group model.Group, totals []operand) {
 	g.grouped = true
 	for path, o := range maps.Clone(g.known) {
 		g.known[rowsPrefix+path] = o
@@ -226,10 +240,6 @@ func (g *generator) declareGroup(at string, group model.Group) {
 		g.fields = append(g.fields, f)
 	}
 	for i, total := range group.Totals {
-		value := operand{typ: "decimal", notation: plain, computed: true}
-		if total.Op == "count" {
-			value.typ, value.computed = "integer", false
-		}
-		g.declare(g.newField(index(at+".totals", i)+".name", nil, total.Name), origin{operand: value, added: true, optional: true})
+		g.declare(g.newField(index(at+".totals", i)+".name", nil, total.Name), origin{operand: totals[i], added: true, optional: true})
 	}
 }

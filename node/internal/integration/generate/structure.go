@@ -178,10 +178,6 @@ func (g *generator) fieldValue(s scope, t *target, f field) string {
 		case t.SQL != nil:
 			context.Key = slices.Contains(t.SQL.Key, f.path[0].Name)
 			g.warnOfRepeatedHour(t, f, o)
-			if context.Key {
-				g.warnOfRoundedKey(f)
-				g.warnOfTrimmedKey(f, o)
-			}
 			for _, p := range columns.Check(context.Driver, f.Field, o.typ) {
 				p.At = f.at
 				g.add(p)

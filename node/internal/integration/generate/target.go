@@ -55,6 +55,7 @@ func (g *generator) targets() (codes []string) {
 		o.set("map", g.inParts(t, g.mapFunction(t)))
 		o.set("writer", writer)
 		g.checkResponseSettings(t, g.errors == before)
+		g.setSourceKeys(t, &o)
 		g.finishMirror(t, &o)
 		g.finishTarget(i, t, &o)
 		codes = append(codes, o.String())

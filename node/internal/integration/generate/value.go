@@ -295,6 +295,7 @@ func (g *generator) expression(s scope, at, code string) string {
 	}
 	s.meta, s.opaque = true, true
 	g.noteExpression(code)
+	g.noteHeaderOfExpression(s, at, code)
 	g.usesRows = g.usesRows || strings.Contains(code, "$rows")
 	parameters, args := "meta: Data", "meta"
 	if len(s.variables) > 0 {

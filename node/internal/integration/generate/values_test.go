@@ -15,15 +15,11 @@ func TestProblemsOfConditionsAndOutputs(t *testing.T) {
 		parts, problem string
 		want           bool
 	}{
-		"two texts":         {filter("field: a, is: less, other: b"), "steps.0.filter.type ordered_as_text", true},
-		"local date":        {filter("field: a, is: less, value: 01.03.2027"), "steps.0.filter.type ordered_as_text", true},
-		"chosen type":       {filter("field: a, is: less, other: b, type: text"), "steps.0.filter.type ordered_as_text", false},
-		"letter":            {filter("field: a, is: less, value: M"), "steps.0.filter.type ordered_as_text", false},
-		"sender":            {filter("field: $meta.sender, is: equal, value: a"), "steps.0.filter.ignore_case sender_case", true},
-		"any case":          {filter("field: $meta.sender, is: equal, value: a, ignore_case: true"), "steps.0.filter.ignore_case sender_case", false},
+		"two texts":         {filter("field: a, is: less, other: b"), "steps.0.filter.type type_required", true},
+		"local date":        {filter("field: a, is: less, value: 01.03.2027"), "steps.0.filter.type type_required", true},
+		"chosen type":       {filter("field: a, is: less, other: b, type: text"), "steps.0.filter.type type_required", false},
+		"letter":            {filter("field: a, is: less, value: M"), "steps.0.filter.type type_required", false},
 		"case of a number":  {filter("field: a, is: less, value: 1, ignore_case: true"), "steps.0.filter.ignore_case inapplicable", true},
-		"unknown reader":    {file("format: csv"), "targets.0.file.for csv_reader", true},
-		"known reader":      {file("format: csv, for: program"), "targets.0.file.for csv_reader", false},
 		"other line end":    {file("format: csv, line_end: cr"), "targets.0.file.line_end choice", true},
 		"header of JSON":    {file("format: json, header: false"), "targets.0.file.header inapplicable", true},
 		"table and file":    {"targets: [{mail: {table: {}, attachment: {format: csv}}}]", "targets.0.mail one_of", true},

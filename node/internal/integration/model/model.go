@@ -19,7 +19,8 @@ type Model struct {
 	Targets []Target `json:"targets"`
 	Order   string   `json:"order,omitempty"` // of the targets: listed, or empty to group tables and to write files of the whole run last
 
-	// OnInvalid is reject (the default), which lists an invalid record and continues, or fail.
+	// OnInvalid is reject, which lists an invalid record and continues, or fail. The default is fail for a job that writes
+	// its query or request to a file or mail of the whole run, and otherwise reject.
 	OnInvalid string            `json:"on_invalid,omitempty"`
 	Keys      map[string]string `json:"keys,omitempty"`   // business keys: name to path
 	Sample    string            `json:"sample,omitempty"` // a JSON array of records; stored only with the user's consent
@@ -128,8 +129,8 @@ type LookupTable struct {
 	Match      map[string]Value `json:"match"`
 }
 
-// Group combines the records of a run that have equal values. The result has the fields of the first one, the list
-// $rows, and $NAME for each total. A model has at most one.
+// Group combines the records of a run that have equal values. The result has the fields in which they agree, the
+// list $rows, and $NAME for each total. A model has at most one.
 type Group struct {
 	By     []string `json:"by"` // without any, all records form one group; a preview accepts null, but not an empty list
 	Totals []Total  `json:"totals,omitempty"`
@@ -138,6 +139,6 @@ type Group struct {
 // Total is a value of a whole group.
 type Total struct {
 	Name string `json:"name"`
-	Op   string `json:"op"` // sum, count, min or max
+	Op   string `json:"op"` // sum, count, min, max, or first for the first value that is not empty
 	From string `json:"from,omitempty"`
 }

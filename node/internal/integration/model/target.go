@@ -82,7 +82,7 @@ type Output struct {
 
 	Drop []string `json:"drop,omitempty"` // for the format hl7, as in [HL7]
 
-	For     string `json:"for,omitempty"`      // of CSV: program (exact values) or spreadsheet (no formulas, and a byte order mark)
+	For     string `json:"for,omitempty"`      // of CSV: program (exact values) or spreadsheet (no formulas, and a byte order mark; the default of an attachment)
 	Header  *bool  `json:"header,omitempty"`   // of CSV; default: true
 	LineEnd string `json:"line_end,omitempty"` // of CSV: lf or crlf; default: crlf for a spreadsheet, otherwise lf
 }

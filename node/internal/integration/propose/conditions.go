@@ -41,7 +41,7 @@ func ConditionOn(proposals map[string]model.Condition, f model.SourceField) mode
 	case f.Type != "" && f.Type != "text":
 		return model.Condition{}
 	case isMetadata(f.Path):
-		return model.Condition{Type: "text", IgnoreCase: f.Path == "$meta.sender"}
+		return model.Condition{Type: "text"}
 	case !found:
 		return model.Condition{Type: "decimal"}
 	}

@@ -33,6 +33,7 @@ type groupReader struct {
 	groups  pagedList[group]
 	current int32  // the first group with unread members; its field first is the next of them
 	sum     uint64 // of the digests of the IDs that were read of the current group
+	header  header
 	scratch []byte
 
 	ahead chan groupResult // nil after the last batch
@@ -59,12 +60,18 @@ type groupPart struct {
 	Problem   json.RawMessage `json:"problem,omitempty"`
 	ProblemAt *int            `json:"problemAt,omitempty"`
 	Claims    []int64         `json:"claims,omitempty"`
+	Fill      []headerValue   `json:"fill,omitempty"`
+	Conflict  *headerConflict `json:"conflict,omitempty"`
 }
 
-// collected returns the next batch of groups, or null after the last one.
-func (s *session) collected(context.Context, struct{}) (any, error) {
+type collectedArgs struct {
+	Header []headerField `json:"header"`
+}
+
+// collected returns the next batch of groups, or null after the last one. The header of the first call applies.
+func (s *session) collected(_ context.Context, args collectedArgs) (any, error) {
 	if s.grouped == nil && s.groups.writer != nil {
-		if err := s.startGroupReader(); err != nil {
+		if err := s.startGroupReader(args.Header); err != nil {
 			return nil, err
 		}
 	}
@@ -80,7 +87,11 @@ func (s *session) collected(context.Context, struct{}) (any, error) {
 	return result.text, result.err
 }
 
-func (s *session) startGroupReader() error {
+func (s *session) startGroupReader(fields []headerField) error {
+	header, err := newHeader(fields)
+	if err != nil {
+		return err
+	}
 	blob, err := s.groups.writer.Finish()
 	if err != nil {
 		return err
@@ -89,7 +100,7 @@ func (s *session) startGroupReader() error {
 	if err != nil {
 		return err
 	}
-	s.grouped = &groupReader{content: content, members: s.groups.members, groups: s.groups.list}
+	s.grouped = &groupReader{content: content, members: s.groups.members, groups: s.groups.list, header: header}
 	s.groups = groups{writer: s.groups.writer} // which rejects further members
 	s.grouped.readAhead()
 	return nil
@@ -119,6 +130,7 @@ func (r *groupReader) read() (json.RawMessage, error) {
 		size += int(m.size)
 		part := b.add(&fields)
 		part.Large = g.large()
+		r.header.add(&fields, part)
 		// A sum does not depend on the order of the members, which a query can change between attempts.
 		digest := sha256.Sum256([]byte(gjson.Parse(fields[storedID]).Str))
 		r.sum += binary.BigEndian.Uint64(digest[:])
@@ -128,6 +140,7 @@ func (r *groupReader) read() (json.RawMessage, error) {
 		}
 		part.ID = base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint64(nil, r.sum))
 		r.current, r.sum = r.current+1, 0
+		r.header.endGroup()
 	}
 	return b.encode()
 }

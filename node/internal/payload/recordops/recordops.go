@@ -84,9 +84,9 @@ func Operations(tempDir string) map[string]service.Operation {
 			in := gjson.ParseBytes(raw)
 			return inSession(sessions, c, in.Get("session").Str, func(s *session) (any, error) { return s.digest(in.Get("args")) })
 		},
-		"records.repeatedKeys": func(_ context.Context, c *service.Call, raw json.RawMessage) (any, error) {
+		"records.compareKeys": func(_ context.Context, c *service.Call, raw json.RawMessage) (any, error) {
 			in := gjson.ParseBytes(raw)
-			return inSession(sessions, c, in.Get("session").Str, func(s *session) (any, error) { return s.repeatedKeys(in.Get("args")) })
+			return inSession(sessions, c, in.Get("session").Str, func(s *session) (any, error) { return s.compareKeys(in.Get("args")) })
 		},
 		"records.collect": func(_ context.Context, c *service.Call, raw json.RawMessage) (any, error) {
 			in := gjson.ParseBytes(raw)

@@ -1,6 +1,7 @@
 package recordops
 
 import (
+	"bytes"
 	"hash/maphash"
 	"slices"
 	"strings"
@@ -13,35 +14,69 @@ import (
 // maxComparedKeys bounds the memory of a run. Repetitions of further keys are not noticed.
 const maxComparedKeys = 1_500_000
 
-// keyValues has a digest of the latest row of each key, by a digest of its target and key.
+// keyValues has digests of the latest row of each key, by a digest of its target and key.
 type keyValues struct {
 	seed maphash.Seed
-	rows digestmap.Map[uint32]
+	rows digestmap.Map[keyDigests]
 }
 
-// repeatedKeys returns the indexes of the `rows` whose `key` fields equal those of an earlier row in the `scope`,
-// while other fields differ. One mapping has produced the rows, so their fields have the same order.
-func (s *session) repeatedKeys(args gjson.Result) (any, error) {
+// keyDigests are of the latest row, and of the key in the source of the first one.
+type keyDigests struct{ values, source uint32 }
+
+// comparedKeys has the indexes of the rows whose key an earlier row has.
+type comparedKeys struct {
+	Repeated  []int `json:"repeated"`  // other fields differ
+	Colliding []int `json:"colliding"` // the keys differ in the source
+}
+
+// compareKeys finds the `rows` whose `key` fields equal those of an earlier row in the `scope`. `sources` is empty, or
+// has each row's key before its conversion. With `ignoreCase`, keys that differ only in case collide. One mapping has
+// produced the rows, so their fields have the same order.
+func (s *session) compareKeys(args gjson.Result) (any, error) {
 	if s.keys == nil {
 		s.keys = &keyValues{seed: maphash.MakeSeed()}
 	}
 	in := args.Map()
-	scope, rows := in["scope"].Str, in["rows"].Raw
+	scope, rows, sources := in["scope"].Str, in["rows"].Raw, in["sources"].Raw
+	ignoresCase := in["ignoreCase"].Bool()
 	var names []string
 	for _, name := range in["key"].Array() {
 		names = append(names, name.Str)
 	}
-	repeated := []int{}
-	var key []byte
+	found := comparedKeys{Repeated: []int{}, Colliding: []int{}}
+	var key, source []byte
+	next := skipSeparators(sources, 1)
 	for index, start := 0, skipSeparators(rows, 1); !isClosed(rows, start); index++ {
 		var end int
 		key, end = appendKey(append(key[:0], scope...), rows, start, names)
-		if s.keys.replace(key, rows[start:end]) {
-			repeated = append(repeated, index)
+		source = source[:0]
+		if ignoresCase {
+			source, key = append(source, key...), bytes.ToLower(key)
+		}
+		if !isClosed(sources, next) {
+			sourceEnd := valueEnd(sources, next)
+			source, next = appendSource(source, sources[next:sourceEnd]), skipSeparators(sources, sourceEnd)
+		}
+		switch repeats, collides := s.keys.replace(key, source, rows[start:end]); {
+		case collides:
+			found.Colliding = append(found.Colliding, index)
+		case repeats:
+			found.Repeated = append(found.Repeated, index)
 		}
 		start = skipSeparators(rows, end)
 	}
-	return repeated, nil
+	return found, nil
+}
+
+// appendSource appends the texts of a source's key, so that the number 1 equals the text "1".
+func appendSource(out []byte, source string) []byte {
+	if !isContainer(source, 0) {
+		return append(out, unquote(source)...)
+	}
+	for _, value := range gjson.Parse(source).Array() { // an object is its only element
+		out = append(append(out, exactTextOf(value)...), 0)
+	}
+	return bytes.TrimSuffix(out, []byte{0})
 }
 
 // appendKey appends the values of the named fields of the row that starts at text[i], and returns the row's end.
@@ -69,15 +104,21 @@ func unquote(text string) string {
 	return strings.Trim(text, `"`)
 }
 
-// replace stores the row of a key, and reports whether the key had another one.
-func (k *keyValues) replace(key []byte, row string) bool {
+// replace stores the row of a key, and reports whether the key had another one. If it had another source, the row is
+// not stored.
+//
+//nolint:gosec // equal digests of different values only hide a repetition
+func (k *keyValues) replace(key, source []byte, row string) (repeats, collides bool) {
 	id := maphash.Bytes(k.seed, key)
 	if k.rows.Len() == maxComparedKeys && k.rows.Find(id) == nil {
-		return false
+		return false, false
 	}
-	values := uint32(maphash.String(k.seed, row)) //nolint:gosec // a collision only omits a repetition from the count
+	now := keyDigests{values: uint32(maphash.String(k.seed, row)), source: uint32(maphash.Bytes(k.seed, source))}
 	latest, known := k.rows.Add(id)
-	differs := known && *latest != values
-	*latest = values
-	return differs
+	if known && latest.source != now.source {
+		return false, true
+	}
+	repeats = known && latest.values != now.values
+	*latest = now
+	return repeats, false
 }

@@ -14,10 +14,18 @@ import (
 )
 
 // fold computes one total for several groups. `values` has the values of all, and `ends` the index after the last one
-// of each. For the `op` sum, it returns the sums. For min and max, it returns the index of the first such value, or -1.
+// of each. For the `op` sum, it returns the sums. For first, min and max, it returns the index of the first such
+// value, or -1. Values are numbers unless they have a `type`.
 func fold(ctx context.Context, c *service.Call, raw json.RawMessage) (any, error) {
 	args := gjson.ParseBytes(raw)
 	op, values := args.Get("op").Str, args.Get("values").Array()
+	compare := func(a, b gjson.Result) (int, error) { return compareDecimals(ctx, c, a, b) }
+	if valueType := args.Get("type").Str; valueType != "" {
+		var err error
+		if compare, err = orderOf(valueType); err != nil {
+			return nil, err
+		}
+	}
 	totals := []any{}
 	start := 0
 	for _, bound := range args.Get("ends").Array() {
@@ -30,7 +38,7 @@ func fold(ctx context.Context, c *service.Call, raw json.RawMessage) (any, error
 		if op == "sum" {
 			total, err = sumOf(ctx, c, values[start:end])
 		} else {
-			total, err = extremeOf(ctx, c, op, values[:end], start)
+			total, err = extremeOf(compare, op, values[:end], start)
 		}
 		if err != nil {
 			return nil, err
@@ -58,8 +66,8 @@ func sumOf(ctx context.Context, c *service.Call, values []gjson.Result) (string,
 	return sum, nil
 }
 
-// extremeOf returns the index of the first minimum or maximum in values[start:], or -1 if that is empty.
-func extremeOf(ctx context.Context, c *service.Call, op string, values []gjson.Result, start int) (int, error) {
+// extremeOf returns the index of the first value, minimum or maximum in values[start:], or -1 if that is empty.
+func extremeOf(compare order, op string, values []gjson.Result, start int) (int, error) {
 	if start == len(values) {
 		return -1, nil
 	}
@@ -68,8 +76,8 @@ func extremeOf(ctx context.Context, c *service.Call, op string, values []gjson.R
 		better = -1
 	}
 	best := start
-	for i := start + 1; i < len(values); i++ {
-		order, err := compareDecimals(ctx, c, values[i], values[best])
+	for i := start + 1; i < len(values) && op != "first"; i++ {
+		order, err := compare(values[i], values[best])
 		if err != nil {
 			return 0, err
 		}
@@ -78,6 +86,23 @@ func extremeOf(ctx context.Context, c *service.Call, op string, values []gjson.R
 		}
 	}
 	return best, nil
+}
+
+// order returns -1, 0 or 1 as a is less than, equal to or greater than b.
+type order func(a, b gjson.Result) (int, error)
+
+// orderOf returns the order that conditions apply to a type.
+func orderOf(valueType string) (order, error) {
+	less, err := comparison("less", valueType)
+	return func(a, b gjson.Result) (int, error) {
+		switch x, y := argumentOf(a)[0], argumentOf(b)[0]; {
+		case holds(less, x, y):
+			return -1, nil
+		case holds(less, y, x):
+			return 1, nil
+		}
+		return 0, nil
+	}, err
 }
 
 // compareDecimals is to decimal.cmp what sumOf is to decimal.add.

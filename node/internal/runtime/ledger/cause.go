@@ -21,6 +21,13 @@ const (
 // causeTotalsRow rejects the last row of a table.
 const causeTotalsRow = "totals_row"
 
+// The causes of a value that would be chosen silently.
+const (
+	causeFormula      = "formula"       // field, value
+	causeGroupDiffers = "group_differs" // field
+	causeKeyCollides  = "key_collides"  // value
+)
+
 // The causes with which an HL7 target rejects a record.
 const (
 	causeHL7Rejected       = "hl7_rejected" // code, text
@@ -46,6 +53,9 @@ var reasonPatterns = []struct {
 	{base.CauseFieldCount, regexp.MustCompile(`^has (?P<count>\d+) fields instead of (?P<expected>\d+)`)},
 	{base.CauseResponseError, regexp.MustCompile(`^[^":]+: the response reports a failure: (?P<value>.+)$`)},
 	{base.CauseResponseField, regexp.MustCompile(`^(?P<target>[^"]+?): the request succeeded, but its response lacks the field (?P<field>.+?) \(it `)},
+	{causeFormula, regexp.MustCompile(valuePattern + `would run as a formula`)},
+	{causeGroupDiffers, regexp.MustCompile(fieldPattern + `the records of the group differ`)},
+	{causeKeyCollides, regexp.MustCompile(`^the key (?P<value>.+) differs from that of an earlier record`)},
 	{causeKeyEmpty, regexp.MustCompile(`^the key for detecting changes is empty`)},
 	{causeMemoryFull, regexp.MustCompile(`^the integration remembers the maximum number of keys`)},
 	{causeTotalsRow, regexp.MustCompile(`^the row is the total of the rows above it`)},

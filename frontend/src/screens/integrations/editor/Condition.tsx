@@ -73,7 +73,7 @@ function Comparison({ at, onRemove }: { at: Path; onRemove: (() => void) | undef
         <IconButton icon={SlidersHorizontal} label={t('builder.options')} aria-expanded={open} onClick={() => setOpen(!open)} />
         {onRemove && <IconButton icon={X} label={t('builder.condition.remove')} onClick={onRemove} />}
       </div>
-      {(comparesText(condition, fields) || condition.ignore_case) && <Check at={[...at, 'ignore_case']} label="builder.condition.ignoreCase" />}
+      {((comparesText(condition, fields) && condition.field !== '$meta.sender') || condition.ignore_case) && <Check at={[...at, 'ignore_case']} label="builder.condition.ignoreCase" />}
       {error && <p className="small bad-text">{error}</p>}
       {open && (
         <div className="builder-grid">

@@ -2,7 +2,7 @@ import { Checkbox, MultiSelect } from '@mantine/core'
 import { t } from '../../../text'
 import { useEditing, useError } from './context'
 import { Choice, helpBelow, More, Text } from './controls'
-import { businessKeys } from './defaults'
+import { businessKeys, isReport } from './defaults'
 import { put } from './draft'
 import { pathOptions } from './paths'
 
@@ -16,7 +16,7 @@ export function General() {
         label={t('builder.track')} description={t('builder.track.help')} inputWrapperOrder={helpBelow} searchable limit={200} maxValues={16} error={useError(['keys'])}
         data={pathOptions([...fields.map((one) => one.path), ...paths])} value={paths} onChange={choose}
       />
-      <Choice at={['on_invalid']} label="builder.invalid" group="invalid" values={['reject', 'fail']} />
+      <Choice at={['on_invalid']} label="builder.invalid" group="invalid" values={isReport(model) ? ['fail', 'reject'] : ['reject', 'fail']} />
       <Checkbox
         label={t('builder.order')} description={t('builder.order.help')} checked={model.order === 'listed'}
         onChange={(event) => set(['order'], event.currentTarget.checked ? 'listed' : undefined)}

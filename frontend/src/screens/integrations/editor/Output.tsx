@@ -13,6 +13,7 @@ import { Template } from './Template'
 export function OutputSettings({ at, output }: { at: Path; output: IntegrationOutput }) {
   const { draft: { model, targets }, set } = useEditing()
   const { format, per, pgp, if_exists } = output
+  const reader = output.for ?? (at.at(-1) === 'file' ? undefined : 'spreadsheet')
   const split = (next: string) => {
     // Attachments can share a name, and the name of a group's file follows automatically.
     const { namePart } = targets[Number(at[1])] ?? {}
@@ -20,7 +21,7 @@ export function OutputSettings({ at, output }: { at: Path; output: IntegrationOu
     set(at, { ...output, per: next, name: stays ? output.name : nameFor(next, output.name) })
   }
   const reformat = (next: string) => {
-    set(at, { name: next === 'bytes' ? '{$meta.file}' : output.name.replace(`.${format}`, `.${next}`), format: next, per: next === 'bytes' ? undefined : per, pgp, if_exists, ...(next === 'csv' && { for: at.at(-1) === 'file' ? 'program' : 'spreadsheet' }) })
+    set(at, { name: next === 'bytes' ? '{$meta.file}' : output.name.replace(`.${format}`, `.${next}`), format: next, per: next === 'bytes' ? undefined : per, pgp, if_exists })
     if (next === 'bytes' || format === 'bytes') set([...at.slice(0, 2), 'unchanged'], next === 'bytes' || undefined)
     if (next === 'bytes') set([...at.slice(0, 2), 'fields'], undefined)
     if (next !== 'bytes' && (next === 'hl7') !== (format === 'hl7')) for (const name of ['fields', 'example', 'each', 'unchanged']) set([...at.slice(0, 2), name], undefined)
@@ -31,13 +32,13 @@ export function OutputSettings({ at, output }: { at: Path; output: IntegrationOu
         <Choice at={[...at, 'format']} label="builder.reading.format" group="format" values={['csv', 'xlsx', 'json', 'jsonl', 'xml', 'hl7', ...(model.source.format === 'bytes' ? ['bytes'] : [])]} onChange={reformat} />
         {format !== 'bytes' && <Choice at={[...at, 'per']} label="builder.file.per" group="per" values={['run', 'record']} onChange={split} />}
       </div>
-      {format === 'csv' && <Choice at={[...at, 'for']} label="builder.file.for" group="for" values={['program', 'spreadsheet']} placeholder={output.for ? undefined : t('builder.choose')} />}
+      {format === 'csv' && <Choice at={[...at, 'for']} label="builder.file.for" group="for" values={at.at(-1) === 'file' ? ['program', 'spreadsheet'] : ['spreadsheet', 'program']} placeholder={reader ? undefined : t('builder.choose')} />}
       <Template at={[...at, 'name']} label="builder.file.name" perRun={isPerRun(output)} />
       <More title={t('builder.file.more')} open={pgp !== undefined || format === 'bytes'}>
         <div className="builder-grid">
           {format === 'csv' && <Choice at={[...at, 'delimiter']} label="builder.reading.delimiter" group="delimiter" values={[',', ';', '\t', '|']} />}
           {format === 'csv' && <Text at={[...at, 'charset']} label="builder.reading.charset" placeholder="UTF-8" offers={['utf-8-bom', ...charsets]} />}
-          {format === 'csv' && <Choice at={[...at, 'line_end']} label="builder.file.lineEnd" group="lineEnd" values={output.for === 'spreadsheet' ? ['crlf', 'lf'] : ['lf', 'crlf']} />}
+          {format === 'csv' && <Choice at={[...at, 'line_end']} label="builder.file.lineEnd" group="lineEnd" values={reader === 'spreadsheet' ? ['crlf', 'lf'] : ['lf', 'crlf']} />}
           {format === 'xlsx' && <Text at={[...at, 'sheet']} label="builder.reading.sheet" />}
           {format === 'xml' && <Text at={[...at, 'root']} label="builder.file.root" />}
           {at.at(-1) === 'file' && <Choice at={[...at, 'if_exists']} label="builder.file.exists" group="exists" values={['fail', 'replace', 'rename']} />}

@@ -19,6 +19,7 @@ import { t } from '../../../text'
 import { MemoryNotice } from './Changed'
 import { isUsed, typeOf } from './Connection'
 import { isWithin, problemText, useEditing } from './context'
+import { onInvalidOf } from './defaults'
 import { put } from './draft'
 import { enableSamplesOf } from './enableSamples'
 import { entriesOf } from './parts'
@@ -90,13 +91,13 @@ function Plan({ plan: { changes, files, warnings, integration } }: { plan: Integ
   const { written = 0, rejected = 0, skipped = 0 } = preview?.data?.counts ?? {}
   const fails = preview?.error !== undefined || (written === 0 && rejected > 0)
   const outcome = fails ? [t('builder.save.fails')] : written === 0 && skipped > 0 ? [t('builder.save.skips')] : []
-  if (!fails && rejected > 0 && model.on_invalid === 'fail') outcome.push(t('builder.save.failsInvalid'))
+  if (!fails && rejected > 0 && onInvalidOf(model) === 'fail') outcome.push(t('builder.save.failsInvalid'))
   const translated = (line: string) => {
     const problem = preview?.problems.find(({ at, message }) => line === `${at}: ${message}`)
     if (!problem) return line
     const [, index, field] = /^targets\.(\d+)(?:\.fields\.(\d+))?/.exec(problem.at) ?? []
     const target = model.targets[Number(index)]
-    if (['on_invalid', 'order', 'source.query.sql'].includes(problem.at)) return problemText(problem)
+    if (['order', 'source.query.sql'].includes(problem.at)) return problemText(problem)
     const entry = entriesOf(draft).find(({ at }) => at !== '' && isWithin(problem.at, at))
     const part = entry && [entry.title, entry.detail].filter(Boolean).join(' ')
     return `${[part ?? t('builder.general'), target?.fields?.[Number(field)]?.to].filter(Boolean).join(', ')}: ${problemText(problem)}`

@@ -100,7 +100,7 @@ function GroupSettings({ at, group: { by, totals = [] } }: { at: Path; group: Pa
       {totals.map((one, i) => (
         <div key={i} className="builder-line" role="group" aria-label={t('builder.total')}>
           <div className="builder-grid builder-narrow">
-            <Choice at={[...total(i), 'op']} label="builder.total" group="total" values={['sum', 'count', 'min', 'max']} onChange={(op) => set(total(i), op === 'count' ? { name: one.name, op } : { ...one, op })} />
+            <Choice at={[...total(i), 'op']} label="builder.total" group="total" values={['sum', 'count', 'min', 'max', 'first']} onChange={(op) => set(total(i), op === 'count' ? { name: one.name, op } : { ...one, op })} />
             {one.op !== 'count' && <FieldSelect at={[...total(i), 'from']} label="builder.field" />}
             <AddedName at={[...total(i), 'name']} label="guide.name" />
           </div>

@@ -39,17 +39,16 @@ export const isPerRun = (output: IntegrationOutput | undefined): boolean => outp
 
 export const isMailPerRun = (mail: IntegrationMail | undefined): boolean => (mail?.table ? mail.table.per !== 'record' : isPerRun(mail?.attachment))
 
-/** The recipient of a report cannot tell that records are missing, so an invalid one fails the run. */
-function withCompleteReport(draft: Draft): Draft {
-  const { source, targets, on_invalid } = draft.model
-  const isReport = !!(source.query ?? source.request) && targets.some(({ file, mail }) => isPerRun(file) || isMailPerRun(mail))
-  if (isReport && !on_invalid) return put<Draft>({ ...draft, failProposed: true }, ['model', 'on_invalid'], 'fail')
-  return !isReport && draft.failProposed && on_invalid === 'fail' ? put<Draft>({ ...draft, failProposed: false }, ['model', 'on_invalid'], undefined) : draft
-}
+/** The recipient of a report cannot tell that records are missing, so by default an invalid one fails the run. */
+export const isReport = ({ source, targets }: IntegrationModel): boolean =>
+  !!(source.query ?? source.request) && targets.some(({ file, mail }) => isPerRun(file) || isMailPerRun(mail))
+
+/** The setting on_invalid, or its default. */
+export const onInvalidOf = (model: IntegrationModel): string => model.on_invalid || (isReport(model) ? 'fail' : 'reject')
 
 export function withDefaults(draft: Draft): Draft {
   if (draft.opened) return draft
-  return withCompleteReport(draft.targets.reduce((now, _, i) => withGroupName(now, i), draft.keysChosen ? draft : withBusinessKey(draft)))
+  return draft.targets.reduce((now, _, i) => withGroupName(now, i), draft.keysChosen ? draft : withBusinessKey(draft))
 }
 
 /** Adapts a file name to one file per run or per record, so that each file has its own. */

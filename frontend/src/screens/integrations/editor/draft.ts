@@ -49,8 +49,6 @@ export interface Draft {
   origin?: string | undefined
   /** The user has changed the business keys. */
   keysChosen?: boolean
-  /** `on_invalid` was set because the integration is a report. */
-  failProposed?: boolean
   /** The list of records that the user has chosen, until the paths are adapted to it; with `error` if they cannot be. */
   records?: { list: string; error?: string } | undefined
   /** The fields whose proposed mappings were removed because they are outside `list`. */

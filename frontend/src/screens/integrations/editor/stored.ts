@@ -21,7 +21,6 @@ const shape = z.nullable(z.object({
   /** The model has the sample of the saved integration. */
   savedSample: z.boolean(),
   keysChosen: z.boolean(),
-  failProposed: z.boolean(),
   at: z.string(),
 }))
 
@@ -79,7 +78,6 @@ export function storeDraft(id: string, draft: Draft): boolean {
     base: opened?.base,
     savedSample,
     keysChosen: draft.keysChosen === true,
-    failProposed: draft.failProposed === true,
     at: new Date().toISOString(),
   })
   return stored && complete
@@ -89,7 +87,7 @@ export function forgetStored(id: string): void {
   write(prefix + id, undefined)
 }
 
-type Restored = Pick<Draft, 'model' | 'definitions' | 'opened' | 'renames' | 'records' | 'keysChosen' | 'failProposed' | 'restored'>
+type Restored = Pick<Draft, 'model' | 'definitions' | 'opened' | 'renames' | 'records' | 'keysChosen' | 'restored'>
 
 /** `opened` is the saved integration. The draft retains its own base, so that saving detects another user's change. */
 export function readStored(id: string, opened?: IntegrationOpened): Restored | undefined {

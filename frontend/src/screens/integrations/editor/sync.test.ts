@@ -81,15 +81,6 @@ it('names the file of a group after all its fields', async () => {
   expect(target()?.file?.name).toBe('{$meta.stem}-{sku}-{unit}.csv')
 })
 
-it('proposes to fail a report, until the user chooses', async () => {
-  setDraft('test', newDraft({ ...model, source: { query: { connection: 'db', sql: '' } }, targets: [{ name: 'file', file: { name: 'a.csv', format: 'csv' } }] }, []))
-  await sync('test', server)
-  expect(getDraft('test')?.model.on_invalid).toBe('fail')
-  set(['on_invalid'], 'reject')
-  await sync('test', server)
-  expect(getDraft('test')?.model.on_invalid).toBe('reject')
-})
-
 it('gives the file of each record its own name', () => {
   const unique = nameFor('record', 'a-{$meta.run}.csv.pgp')
   expect([unique, nameFor('run', unique), nameFor('record', '{sku}.csv')]).toEqual(['a-{$meta.run}-{$meta.line}.csv.pgp', 'a-{$meta.run}.csv.pgp', '{sku}.csv'])

@@ -1,17 +1,18 @@
 // The text of a CSV file, for a program or for a spreadsheet.
 import { csv } from "@signalbox/sdk";
 import { shown } from "./confidential";
+import { excerpt } from "./convertpaths";
 import { Invalid } from "./errors";
 import type { Layout, Output } from "./output";
 import type { Data } from "./types";
 
 // The engine needs memory for each character that a greedy quantifier matches, so these patterns have none without a bound.
-const callOrLink = /[a-z]\d*?\(|[|!]/i;
+const callOrLink = /[a-z]\d*?\(|\||![$a-z]/i;
 const cellReference = /[-+*/^&(=<>] {0,3}\$?[a-z]{1,3}\$?\d{1,7} {0,3}($|[-+*/^&):=<>%])/i;
 const negativeNumber = /^-[.,]?\d{1,40}([.,' \u00a0\u202f]\d{1,40}){0,12}(e[-+]?\d{1,4})?%?$/i;
 
-/** The test without `for`: a formula that refers to a cell, or calls a function or program. Phone numbers do not match. */
-function isEvidentFormula(text: string): boolean {
+/** A formula that refers to a cell, or calls a function or program. Negative numbers and phone numbers do not match. */
+function isExecuted(text: string): boolean {
   const first = text.trimStart().charAt(0);
   if (first === "=") return true;
   return (first === "+" || first === "-" || first === "@") && (callOrLink.test(text) || cellReference.test(text));
@@ -23,11 +24,20 @@ function isFormula(text: string): boolean {
   return /^[-=+@＝＋－＠]/.test(trimmed) && trimmed !== "-" && !negativeNumber.test(trimmed);
 }
 
+/** Rejects a row that needs an apostrophe in a spreadsheet and none in a program, while the reader is unknown. */
+export function checkNoFormula(row: Data, hasOwnHeader: boolean): void {
+  for (const name in row) {
+    const value: unknown = row[name];
+    const formula = typeof value === "string" && isExecuted(value) ? value : hasOwnHeader && isExecuted(name) && name;
+    if (formula) throw new Invalid(`${hasOwnHeader ? shown(name) : name}: ${excerpt(formula)} would run as a formula in a spreadsheet; set the file's for to program or spreadsheet`);
+  }
+}
+
 /** Returns the function that prepares a value for its cell. */
 export function csvCellOf({ for: reader }: Output): (value: Data) => unknown {
-  const needsApostrophe = reader === undefined ? isEvidentFormula : reader === "spreadsheet" ? isFormula : undefined;
+  const escapes = reader === "spreadsheet";
   return (value) => {
-    if (typeof value === "string") return needsApostrophe?.(value) ? `'${value}` : value;
+    if (typeof value === "string") return escapes && isFormula(value) ? `'${value}` : value;
     return typeof value === "object" && value !== null ? JSON.stringify(value) : value ?? null;
   };
 }

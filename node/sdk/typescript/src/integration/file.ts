@@ -12,6 +12,8 @@ import type { RunInfo, Writer } from "./types";
 /** The settings of a file target. */
 export interface FileOptions extends Output {
   connection: string;
+  /** Another target replaces files on this connection, so this one must reserve its names. */
+  reserve?: boolean;
 }
 
 const scope = intentScope;
@@ -25,7 +27,10 @@ const digest = (blob: Blob): string => blobs.hash("sha256", blob);
 
 const renamed = (path: string, key: string): string => withSuffix(path, key.slice(0, 10));
 
-const nameInUse = (path: string): Invalid => new Invalid(`another record of this run has the file name ${shown(path)}; make the name unique, or group the records`);
+const nameInUse = (path: string): Invalid => new Invalid(`another record or target of this run has the file name ${shown(path)}; make the name unique, or group the records`);
+
+/** The names that the targets of an attempt have reserved. */
+const reserved = new WeakMap<RunInfo["records"], Set<string>>();
 
 /** The files that one target writes in one attempt. */
 class Destination {
@@ -34,7 +39,6 @@ class Destination {
   readonly #files: FileConnection;
   /** With PGP or a job's source, a retry can have other bytes. It then recognizes its file by a stored digest. */
   readonly #varies: boolean;
-  readonly #replaced = new Set<string>();
 
   constructor(run: RunInfo, options: FileOptions) {
     this.#run = run;
@@ -44,13 +48,14 @@ class Destination {
   }
 
   write(file: Blob, key: string): void {
-    const { connection, ifExists = "fail", name } = this.#options;
+    const { connection, ifExists = "fail", reserve } = this.#options;
     // A resent record can be a part of the file that has its name.
     if (ifExists === "replace" && this.#run.resend === undefined) {
-      if (name === undefined) this.#claim(file.name, key);
+      if (!this.#reserve(file.name, key)) throw nameInUse(file.name);
       this.#files.write({ path: file.name, blob: file, replace: true });
       return;
     }
+    if (reserve) this.#reserve(file.name, key);
     if (this.#varies) mark(markOf(key, digest(file)));
     if (this.#create(file.name, file, key)) return;
     if (ifExists !== "fail" && this.#create(renamed(file.name, key), file, key)) return;
@@ -68,13 +73,19 @@ class Destination {
     }
   }
 
-  /** Reserves a name for one result of the run, also across attempts. Many servers ignore case. */
-  #claim(path: string, key: string): void {
+  /**
+   * Reserves a name for one result, or for the target of a file of the whole run, also across attempts. It returns false
+   * if another has the name. Many servers ignore case.
+   */
+  #reserve(path: string, key: string): boolean {
+    const { records, target = key } = this.#run;
+    const names = reserved.get(records) ?? new Set<string>();
     const name = markOf(this.#options.connection, path.toLowerCase());
-    const ids = [name, markOf(name, key)];
-    if (this.#replaced.has(name) || ledger.marked({ scope, ids }).length === 1) throw nameInUse(path);
+    const ids = [name, markOf(name, target)];
+    if (names.has(name) || ledger.marked({ scope, ids }).length === 1) return false;
     mark(...ids);
-    this.#replaced.add(name);
+    reserved.set(records, names.add(name));
+    return true;
   }
 
   /** Reports whether the path now has the file. */
@@ -117,8 +128,9 @@ function distinctNames({ ifExists }: FileOptions): NonNullable<Writer["checkPrev
     runs.set(run, contents);
     for (const { name, content } of results) {
       const text = JSON.stringify(content);
-      if (contents.has(name) && (ifExists === "replace" || contents.get(name) !== text)) throw nameInUse(name);
-      contents.set(name, text);
+      const id = ifExists === "replace" ? name.toLowerCase() : name;
+      if (contents.has(id) && (ifExists === "replace" || contents.get(id) !== text)) throw nameInUse(name);
+      contents.set(id, text);
     }
   };
 }

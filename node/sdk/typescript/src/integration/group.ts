@@ -2,6 +2,7 @@
 import { blobs, type BlobWriter } from "@signalbox/sdk";
 import { Invalid } from "./errors";
 import { evaluate } from "./formula";
+import { conflictProblem, fillHeader } from "./groupheader";
 import { type Column, Totals } from "./grouptotals";
 import { currentRecords, type Item, type Problem, problemOf } from "./item";
 import { writeRows } from "./largegroup";
@@ -108,7 +109,8 @@ export class Grouping {
   * batches(): Iterable<Item[]> {
     let group: Group | undefined;
     let spool: BlobWriter | undefined;
-    for (let batch = this.records.collected(); batch !== null; batch = this.records.collected()) {
+    const { header = [] } = this.step;
+    for (let batch = this.records.collected(header); batch !== null; batch = this.records.collected(header)) {
       const { parts } = batch;
       const records = recordsOf(batch);
       const totals = new Totals(this.step.totals ?? {}, records, group?.record);
@@ -125,7 +127,9 @@ export class Grouping {
         if (group.problem === undefined) {
           const problem = this.readValues(totals.columns, batch, records, start, part.problemAt ?? end) ?? part.problem;
           if (problem !== undefined) group.problem = problem;
+          else if (part.conflict) group.problem = conflictProblem(header, part.conflict, this.stage);
         }
+        if (part.fill) fillHeader(group.record, part.fill);
         totals.endGroup(group.record);
         if (part.large && this.step.streamed) writeRows((spool ??= blobs.writer()), records.slice(start, end));
         if (id === undefined) continue;

@@ -7,6 +7,7 @@ import type { Data, Total } from "./types";
 export interface Column {
   name: string;
   op: Total["op"];
+  type: Total["type"];
   read: NonNullable<Total["value"]>;
   /** What the node has already read, by the index of the member. */
   evaluated: (string | undefined)[];
@@ -23,10 +24,10 @@ export class Totals {
 
   /** `continued` is the record of the first group, if that has started in an earlier batch. */
   constructor(totals: { [field: string]: Total }, members: Data[], continued: Data) {
-    this.columns = Object.entries(totals).map(([name, { op, value }]) => {
+    this.columns = Object.entries(totals).map(([name, { op, type, value }]) => {
       const earlier = op === "count" ? undefined : continued?.[name];
       const read = value ?? everyRecord;
-      return { name, op, read, evaluated: evaluate(read, members) ?? [], values: earlier === undefined ? [] : [earlier], ends: [] };
+      return { name, op, type, read, evaluated: evaluate(read, members) ?? [], values: earlier === undefined ? [] : [earlier], ends: [] };
     });
   }
 
@@ -46,12 +47,12 @@ export class Totals {
   /** Sets the totals in the records of the groups. */
   compute(node: Records): void {
     const { groups } = this;
-    for (const { name, op, values, ends } of this.columns) {
+    for (const { name, op, type, values, ends } of this.columns) {
       if (op === "count") {
         for (let i = 0; i < groups.length; i++) groups[i][name] += ends[i]! - (i === 0 ? 0 : ends[i - 1]!);
         continue;
       }
-      const results = node.fold(op, values, ends);
+      const results = node.fold(op, values, ends, type);
       for (let i = 0; i < groups.length; i++) groups[i][name] = op === "sum" ? results[i] : values[results[i] as number];
     }
   }

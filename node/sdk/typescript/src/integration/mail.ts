@@ -179,4 +179,7 @@ function intentOfMail({ connection, attachment, table, envelope }: MailOptions):
 }
 
 /** Sends one mail per attachment or table, or per result if there is neither. A retry has the same Message-ID. */
-export const toMail = (options: MailOptions): Writer => withIntent(mailWriter(options), intentOfMail(options));
+export function toMail(given: MailOptions): Writer {
+  const options: MailOptions = given.attachment ? { ...given, attachment: { for: "spreadsheet", ...given.attachment } } : given;
+  return withIntent(mailWriter(options), intentOfMail(options));
+}

@@ -5,7 +5,7 @@ import type { Problem } from "./item";
 import type { Begun, Ledger } from "./ledger";
 import type { MirrorCall } from "./mirrorcall";
 import type { ColumnNotation, Mismatch, RowVerdict } from "./notation";
-import type { Batch, Data } from "./types";
+import type { Batch, Data, HeaderField } from "./types";
 
 interface Engine {
   __signalbox: { host: (op: string, args: object) => unknown };
@@ -89,6 +89,10 @@ export interface GroupPart {
   problem?: Problem;
   problemAt?: number;
   claims?: number[];
+  /** The values of the header that the group's earlier members lack. */
+  fill?: { path: string[]; value: Data }[];
+  /** The first member that disagrees with an earlier one, and the index of that field in the header. */
+  conflict?: { field: number; line: number; values: string[] };
 }
 
 /** Up to 1,000 members of groups, in columns. Only the first part can continue a group. */
@@ -164,9 +168,9 @@ export class Records {
     return host("records.digest", { session: this.#session, args: { fields, keys, rows } }) as Digested;
   }
 
-  /** Returns the indexes of the rows whose key an earlier row of the run had with other values. */
-  repeatedKeys(scope: string, key: readonly string[], rows: readonly unknown[]): number[] {
-    return host("records.repeatedKeys", { session: this.#session, args: { scope, key, rows } }) as number[];
+  /** Returns the indexes of the rows whose key an earlier row of the run had: with other values, or with another of the `sources`. */
+  compareKeys(scope: string, key: readonly string[], rows: readonly unknown[], sources: readonly unknown[] = [], ignoreCase = false): { repeated: number[]; colliding: number[] } {
+    return host("records.compareKeys", { session: this.#session, args: { scope, key, ignoreCase, sources, rows } }) as { repeated: number[]; colliding: number[] };
   }
 
   /** Stores members of groups. In `entries`, each follows its key. With `rows`, a large group is an error. */
@@ -174,12 +178,12 @@ export class Records {
     host("records.collect", { session: this.#session, rows, entries });
   }
 
-  collected(): GroupBatch | null {
-    return host("records.collected", { session: this.#session }) as GroupBatch | null;
+  collected(header: readonly HeaderField[]): GroupBatch | null {
+    return host("records.collected", { session: this.#session, args: { header } }) as GroupBatch | null;
   }
 
-  /** Returns for each group the sum of its values, or the index of their minimum or maximum. `ends` divides the values into groups. */
-  fold(op: string, values: readonly string[], ends: readonly number[]): (string | number)[] {
-    return host("records.fold", { op, ends, values }) as (string | number)[];
+  /** Returns for each group the sum of its values, or the index of their first, minimum or maximum. `ends` divides the values into groups. */
+  fold(op: string, values: readonly string[], ends: readonly number[], type?: string): (string | number)[] {
+    return host("records.fold", { op, type, ends, values }) as (string | number)[];
   }
 }

@@ -1,6 +1,6 @@
 // The content of files and attachments. It is collected in blobs, so its size does not depend on the VM's memory.
 import { base64, type Blob, blobs, type Ctx, pgp, type ServiceError, xlsx, xml } from "@signalbox/sdk";
-import { csvCellOf, csvLayout } from "./csvoutput";
+import { checkNoFormula, csvCellOf, csvLayout } from "./csvoutput";
 import { Invalid } from "./errors";
 import { checkName, withSuffix } from "./filenames";
 import { bytesOf, collectHl7 } from "./hl7output";
@@ -17,7 +17,7 @@ export interface Output {
   /** Of csv and xlsx. By default, the fields of the rows. */
   columns?: readonly { name: string; type?: "number" | "date" }[];
   delimiter?: string;
-  /** Of csv: who reads the file. Without it, only evident formulas get an apostrophe. */
+  /** Of csv: who reads the file. An attachment is for a spreadsheet by default. A file without it is exact, and rejects formulas. */
   for?: "program" | "spreadsheet";
   header?: boolean;
   lineEnd?: "lf" | "crlf";
@@ -104,6 +104,7 @@ function checkRow(output: Output, row: Data): void {
   if (output.format === "hl7") bytesOf(row);
   const charset = charsetOf(output);
   if (output.columns === undefined) checkNoBlob(row);
+  if (output.format === "csv" && output.for === undefined) checkNoFormula(row, output.columns === undefined);
   if (output.format === "xml") rejecting(cannotEncode, () => xmlElement(row));
   if (charset !== undefined) {
     const letters = JSON.stringify(row).replace(/[ -~]+/g, "");

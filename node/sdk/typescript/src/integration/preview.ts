@@ -22,9 +22,9 @@ export function previewOf(run: RunInfo, integration: Integration, batches: Itera
   const out: Preview = { counts, source: stage(), steps: steps.map(stage), targets: targets.map(stage), rejected: [], truncated: false };
   const pipeline = new Pipeline(run, integration);
   pipeline.observe = (step, record) => { show(out.steps[step]!, () => record); };
-  const repeatedKeys = new RepeatedKeys(run.records, targets);
+  const repeatedKeys = new RepeatedKeys(run, targets);
   const settle = (items: Item[]): void => {
-    for (const { line } of repeatedKeys.find(items)) {
+    for (const { line } of repeatedKeys.find(items, pipeline)) {
       counts.repeated = (counts.repeated ?? 0) + 1;
       if (counts.repeated <= maxRepeatedLines) (out.repeated_lines ??= []).push(line);
     }

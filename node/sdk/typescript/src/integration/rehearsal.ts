@@ -63,7 +63,7 @@ class Rehearsal {
     this.run = run;
     this.integration = integration;
     this.pipeline = new Pipeline(run, integration);
-    this.repeatedKeys = new RepeatedKeys(run.records, integration.targets);
+    this.repeatedKeys = new RepeatedKeys(run, integration.targets);
   }
 
   execute(input: unknown): Counts {
@@ -98,7 +98,7 @@ class Rehearsal {
 
   private settle(items: Item[]): void {
     const { counts } = this;
-    const repeated = this.repeatedKeys.find(items).length;
+    const repeated = this.repeatedKeys.find(items, this.pipeline).length;
     if (repeated > 0) counts.repeated = (counts.repeated ?? 0) + repeated;
     let records: object[] = [];
     for (const item of items) {

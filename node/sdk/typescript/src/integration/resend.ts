@@ -31,6 +31,7 @@ export interface ResendState {
   notation?: string | undefined;
   /** The digest of its group's key. */
   group?: string | undefined;
+  collision?: string | undefined;
 }
 
 /** One attempt to resend a record. */

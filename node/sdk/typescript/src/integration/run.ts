@@ -94,7 +94,7 @@ class Attempt implements ItemDetails {
     // A strict run delivers the batches before its first rejection, and a resumed one must look up skipped records too.
     const hasBacklog = info.remembers === true && !this.strict && !begun.resumed && mayPostpone(integration);
     this.backlog = hasBacklog ? new Backlog() : undefined;
-    this.repeatedKeys = new RepeatedKeys(info.records, integration.targets);
+    this.repeatedKeys = new RepeatedKeys(info, integration.targets);
     this.scope = `${integration.name} ${begun.run}`;
   }
 
@@ -103,7 +103,7 @@ class Attempt implements ItemDetails {
   }
 
   stateOf(item: Item): Omit<ResendState, "meta"> {
-    return { ...this.delivery.receiptsOf(item), leftovers: item.leftovers, notation: this.integration.notation, group: this.pipeline.groupOf(item) };
+    return { ...this.delivery.receiptsOf(item), leftovers: item.leftovers, notation: this.integration.notation, group: this.pipeline.groupOf(item), collision: item.collision };
   }
 
   run(input: unknown): Counts {
@@ -214,7 +214,7 @@ class Attempt implements ItemDetails {
   private deliver(items: Item[]): void {
     if (this.mirror) this.rowWriters?.repair(items);
     else this.rowWriters?.note(items);
-    const repeated = this.repeatedKeys.find(items).length;
+    const repeated = this.repeatedKeys.find(items, this.pipeline, (this.resend?.state as ResendState | undefined)?.collision).length;
     this.overlap.settle();
     this.ahead = [];
     this.open = items;

@@ -71,7 +71,7 @@ export class SingleFile implements RunFile {
   }
 
   private start(): ReturnType<RunWriter["start"]> {
-    return (this.collector ??= (this.outlet.writer as RunWriter).start(this.context.run));
+    return (this.collector ??= (this.outlet.writer as RunWriter).start({ ...this.context.run, target: this.outlet.identity.id }));
   }
 }
 
@@ -126,7 +126,7 @@ export class TrackedFile implements RunFile {
   }
 
   private nextPart(): RunInfo {
-    return { ...this.context.run, part: this.outlet.identity.state!.parts!.length + 1 };
+    return { ...this.context.run, target: this.outlet.identity.id, part: this.outlet.identity.state!.parts!.length + 1 };
   }
 
   private start(): ReturnType<RunWriter["start"]> {

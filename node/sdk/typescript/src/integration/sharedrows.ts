@@ -39,7 +39,7 @@ function similarKeys(records: Records, id: string, writes: RowWrites): Set<strin
   const similar = new Set<string>();
   for (const batch of writes.values()) {
     const entries = batch.map(({ key, owner }) => ({ key: folded(key), owner: textOf(owner) }));
-    for (const i of records.repeatedKeys(`owners/${id}`, ["key"], entries)) similar.add(entries[i]!.key);
+    for (const i of records.compareKeys(`owners/${id}`, ["key"], entries).repeated) similar.add(entries[i]!.key);
   }
   return similar;
 }

@@ -7,8 +7,8 @@ import { checkTable, isFakeDatabase } from "./node";
 import { checkNoNul, describeValues, detailsOf } from "./refusal";
 import { Statements, type TableColumn, type TableName } from "./statements";
 import { engineReachOf } from "./tableengines";
-import { inKeyOrder, type KeyedTable, keyText, type Plan, type Write } from "./tablekeys";
-import { atomically, inQueryTransaction } from "./transaction";
+import { inKeyOrder, type KeyedTable, keyIgnoresCase, keyText, type Plan, type Write } from "./tablekeys";
+import { atomically, executorOf, inQueryTransaction } from "./transaction";
 import type { Data, EngineReach, RunInfo, Writer } from "./types";
 
 /** The settings of a table target. */
@@ -191,6 +191,7 @@ export function toTable(options: TableOptions): Writer {
   if (mode === "mirror" && options.mirror) writer.mirroring = mirroringOf(options, options.mirror);
   if (mode !== "insert") {
     writer.keyFields = replaces ? ["key"] : key;
+    if (driver === "mysql") writer.ignoresCase = (run) => !isFakeDatabase(connection) && keyIgnoresCase(executorOf(run, connection), table);
     writer.keyOf = (result) => keyText(replaces ? result.key : result, key);
     writer.check = (result) => {
       const row = replaces ? result.key : result;

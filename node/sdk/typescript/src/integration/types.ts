@@ -51,6 +51,8 @@ export interface RunInfo {
   readonly resend?: string;
   /** The number of a file of the whole run. It is above 1 for records that the files of earlier attempts lack. */
   readonly part?: number;
+  /** The fixed ID of the target that delivers such a file. */
+  readonly target?: string;
   /** What a delivery of the whole run has omitted. It fails the run after all targets have their data. */
   readonly omissions?: string[];
   /** The job's query writes, so equal rows of different runs are different records. */
@@ -127,10 +129,23 @@ export interface ChangedStep extends Step {
   comparison: ChangedOptions;
 }
 
-/** A total of a group. `value` returns a number in plain notation, or undefined if it is empty. */
+/** A total of a group. `value` returns undefined if it is empty, and otherwise plain notation, except for `first`. */
 export interface Total {
-  op: "sum" | "count" | "min" | "max";
+  op: "sum" | "count" | "min" | "max" | "first";
+  /** Of a minimum or maximum that is not a number. */
+  type?: "date" | "time" | "datetime";
   value?: (record: Data, meta: Meta) => string | undefined;
+}
+
+/** A field that is read once per group. Its members must agree in it, unless they lack a value. */
+export interface HeaderField {
+  name: string;
+  path?: readonly string[];
+  /** Instead of `path`, a segment or field of an HL7 message, as PID or PID.5. */
+  segment?: string;
+  /** Values also agree if they are equal as this type, after the converter with this name and these options. */
+  type?: string;
+  converter?: { name: string; options: object };
 }
 
 /** Combines the records that have equal keys. */
@@ -138,6 +153,7 @@ export interface GroupStep {
   groupBy: (record: Data, meta: Meta) => unknown[];
   /** By field name, such as $sum. */
   totals?: { [field: string]: Total };
+  header?: readonly HeaderField[];
   /** Whether the group has its records in $rows, which limits its size. */
   rows: boolean;
   /** Lifts that limit: $rows of a large group is a blob, and every target that uses it maps it with `inParts`. */
@@ -159,6 +175,8 @@ export interface TableWriter {
   keyOf?: (result: Data) => unknown;
   /** The fields of a result that form that key. */
   keyFields?: readonly string[];
+  /** Reports whether the table finds keys equal that differ only in case. */
+  ignoresCase?: (run: RunInfo) => boolean;
   /** Set if it removes the rows that a complete input lacks. */
   mirroring?: Mirroring;
   engineReach?: (run: RunInfo) => EngineReach;
@@ -221,8 +239,18 @@ export interface Target {
   /** Whether `map` needs no step after `changed`, so that a mirror can compare the rows of unchanged records. */
   mapsUnchanged?: boolean;
   writer: Writer;
+  sourceKeys?: SourceKeys;
   response?: TargetResponse;
   late?: LateTarget;
+}
+
+/** The key columns of a table whose conversion can make different values equal. */
+export interface SourceKeys {
+  columns: readonly string[];
+  /** The settings that would keep the values apart. */
+  remedy: string;
+  /** Returns for each result of `map` the value before its conversion, or a list of them for several columns. */
+  read: Target["map"];
 }
 
 /** Makes the response to each request a field for later targets. It implies the listed order. */

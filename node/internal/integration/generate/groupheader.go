@@ -1,0 +1,123 @@
+package generate
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/engine/quickjs/syntax"
+)
+
+// The header of a group is what later parts read outside $rows. The node rejects a group whose members disagree in it.
+
+// hl7FieldName matches the segment and the number of the field in a path such as PID[2]-5.1.
+var hl7FieldName = regexp.MustCompile(`^(\w{3})(?:\[\d+\])?(?:-(\d+))?`)
+
+// noteHeader adds a path that is read to the header, if it is a field of the group's members. A list counts as a whole.
+func (g *generator) noteHeader(p model.Path) {
+	if !g.grouped || len(p) == 0 {
+		return
+	}
+	if i := slices.IndexFunc(p, func(s model.Segment) bool { return s.List }); i > 0 {
+		p = p[:i]
+	}
+	if _, isOfMembers := g.known[rowsPrefix+p[:1].String()]; isOfMembers || !strings.HasPrefix(p[0].Name, "$") {
+		g.demand.header = appendPath(g.demand.header, p)
+	}
+}
+
+// noteHeaderOfExpression adds the fields that an expression reads.
+func (g *generator) noteHeaderOfExpression(s scope, at, code string) {
+	if !g.grouped || len(s.variables) == 0 {
+		return
+	}
+	variables := []string{"record"}
+	if len(s.variables) == 1 {
+		variables = append(variables, "item")
+	}
+	for _, names := range syntax.Members(code, variables...) {
+		if len(names) == 0 {
+			g.fail(at, "group_expression")
+			return
+		}
+		if g.isTable() && !strings.HasPrefix(names[0], "$") {
+			names = names[:1]
+		}
+		g.noteHeader(mapped(names, func(name string) model.Segment { return model.Segment{Name: name} }))
+	}
+}
+
+// headerFields returns the SDK's HeaderField for each path of the header that is not part of the key. It requires the
+// code of all later parts.
+func (g *generator) headerFields(group model.Group) (fields []string) {
+	by := mapped(group.By, func(text string) string { return g.quietPath(text).String() })
+	for _, p := range g.demand.header {
+		if slices.Contains(by, p.String()) {
+			continue
+		}
+		var o object
+		o.set("name", quote(strings.Join(namesOf(p), ".")))
+		if parts := hl7FieldName.FindStringSubmatch(p[0].Name); g.m.Source.Format == "hl7" && parts != nil {
+			o.set("segment", quote(strings.TrimSuffix(parts[1]+"."+parts[2], ".")))
+		} else {
+			o.set("path", literal(p))
+			o = append(o, g.headerType(p)...)
+		}
+		fields = append(fields, o.String())
+	}
+	return fields
+}
+
+// headerType returns the settings with which two notations of one value agree.
+func (g *generator) headerType(p model.Path) (o object) {
+	field, isKnown := g.known[p.String()]
+	if !isKnown && !strings.HasPrefix(p[0].Name, "$") {
+		field.notation = fromSource
+	}
+	typ := widened(g.usedType(field.operand, p))
+	if typ == "" {
+		return nil
+	}
+	f := model.Field{Type: typ, Value: &model.Value{Read: field.read}}
+	conversion := columns.Convert(f, columns.Context{Source: g.m.Source, Plain: field.notation&fromSource == 0})
+	var converter, options object
+	for _, option := range conversion.Options {
+		options.set(option.Name, literal(option.Value))
+	}
+	converter.set("name", quote(conversion.Factory))
+	converter.set("options", options.String())
+	o.set("type", quote(typ))
+	o.set("converter", converter.String())
+	return o
+}
+
+// usedType returns the parsed type of an operand, or else that of a target's field which copies p, or else "".
+func (g *generator) usedType(o operand, p model.Path) string {
+	switch {
+	case isParsed(o.typ):
+		return o.typ
+	case o.read != "":
+		return readType(o)
+	}
+	for _, t := range g.m.Targets {
+		for _, f := range t.Fields {
+			if f.Value == nil || f.Value.Dictionary != nil || !slices.Equal(g.quietPath(f.Value.From), p) {
+				continue
+			}
+			if f.Type == "" && t.SQL != nil && f.Declared != "" {
+				f.Type = columns.Field(t.SQL.Driver, columns.Column{Type: f.Declared}).Type
+			}
+			if isParsed(f.Type) {
+				return f.Type
+			}
+		}
+	}
+	return ""
+}
+
+// quietPath is fieldPath for a text whose problems another part reports.
+func (g *generator) quietPath(text string) model.Path {
+	return (&generator{m: g.m, grouped: g.grouped}).fieldPath("", text)
+}

@@ -1,0 +1,53 @@
+package generate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// keyRemedy returns the setting that keeps different values of a key column apart, or "" if its conversion cannot
+// merge any. A function, a dictionary or a default merges values because the user has chosen so.
+func keyRemedy(f field) string {
+	name := f.path[0].Name
+	switch typ := cmp.Or(f.Type, "text"); {
+	case f.Value.From == "" || f.Value.Dictionary != nil || f.Value.Default != "" || strings.HasPrefix(f.Value.From, "$meta."):
+		return ""
+	case f.Round != nil:
+		return "raise or remove round of " + name + ", with a column that is precise enough"
+	case isNumber(typ):
+		return "set the type of " + name + " to text"
+	case typ == "text" && !f.Exact:
+		return "set exact on " + name
+	}
+	return ""
+}
+
+// setSourceKeys adds the SDK's SourceKeys to a table target, with which the node finds different keys that become one.
+func (g *generator) setSourceKeys(t *target, o *object) {
+	if t.SQL == nil || t.SQL.Mode == "insert" || g.errors > 0 || g.late.after != nil {
+		return
+	}
+	key := slices.DeleteFunc(slices.Clone(t.fields), func(f field) bool {
+		return !f.isMapped() || !slices.Contains(t.SQL.Key, f.path[0].Name) || keyRemedy(f) == ""
+	})
+	if len(key) == 0 {
+		return
+	}
+	s, each := recordScope(), t.each
+	if t.combined { // the record is one result
+		each = loop{}
+	}
+	values := g.repeat(s, each, func(s scope) string {
+		codes := mapped(key, func(f field) string { return g.read(s, f.at+".value", f.Value.From).code })
+		if len(codes) == 1 {
+			return codes[0]
+		}
+		return array(codes)
+	})
+	var keys object
+	keys.set("columns", literal(mapped(key, func(f field) string { return f.path[0].Name })))
+	keys.set("remedy", quote(strings.Join(mapped(key, keyRemedy), ", or ")))
+	keys.set("read", s.arrow(nil, values))
+	o.set("sourceKeys", keys.String())
+}

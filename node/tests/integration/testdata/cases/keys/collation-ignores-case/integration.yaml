@@ -1,0 +1,10 @@
+version: 1
+name: example
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+targets:
+  - name: stock
+    connection: db
+    sql: {driver: mysql, table: stock, mode: upsert, key: sku}
+    fields: [{to: sku, value: sku, exact: true}, {to: qty, value: qty, type: integer}]
