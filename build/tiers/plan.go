@@ -115,11 +115,11 @@ func goSuite(name string, flags []string, packages ...string) suite {
 // only returns the flag that selects these tests and subtests.
 func only(tests ...string) string { return "-run=" + exactly(tests) }
 
-// exactly returns a pattern for -run or -skip that matches only these tests and subtests.
+// exactly returns a pattern for -run or -skip that matches only these tests and subtests. A "*" matches any text.
 func exactly(names []string) string {
 	var tests, alternatives []string
 	for _, name := range names {
-		quoted := regexp.QuoteMeta(name)
+		quoted := namePattern(name)
 		if name == topLevel(name) {
 			tests = append(tests, quoted)
 		} else {
@@ -128,6 +128,9 @@ func exactly(names []string) string {
 	}
 	return strings.Join(append(alternatives, "^("+strings.Join(tests, "|")+")$"), "|")
 }
+
+// namePattern returns a regular expression for a test's name. It has no slash within a level, because -run splits there.
+func namePattern(name string) string { return strings.ReplaceAll(regexp.QuoteMeta(name), `\*`, ".+") }
 
 // topLevel returns the test that a subtest belongs to.
 func topLevel(name string) string {

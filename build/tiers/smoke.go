@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"slices"
 
 	"signalbox.internal/build/testkit"
@@ -12,7 +13,9 @@ const smokeTier testkit.Tier = "smoke"
 // smokeTests run without the race detector, the longest first. The Makefile's SMOKE lists what they need.
 var smokeTests = selections{
 	{"node/tests/windows", []string{"TestWindowsNode"}},
-	{"node/tests/integration", []string{"TestTables/postgres", "TestMirror/postgres", "TestRoundTrip/postgres"}},
+	{"node/tests/integration", []string{
+		"TestCases/*/*/none", "TestCases/*/*/sqlite", "TestCases/*/*/postgres", "TestTables/postgres", "TestMirror/postgres", "TestRoundTrip/postgres",
+	}},
 	{"odb/sqldb", []string{"TestServers/postgres"}},
 	{"app/desktop", []string{"TestWindow"}},
 	{"build/drill", []string{"TestDrill"}},
@@ -53,8 +56,9 @@ func namedSuite(p selection, flags []string) suite {
 // notRun returns those of the tests that have no result, or that belong to another tier.
 func (all results) notRun(tests []string) []string {
 	return slices.DeleteFunc(slices.Clone(tests), func(test string) bool {
+		name := regexp.MustCompile("^" + namePattern(test) + "$")
 		return slices.ContainsFunc(all, func(r *result) bool {
-			return r.test == test && (r.status != "skip" || !r.logged(testkit.OtherTierMarker))
+			return name.MatchString(r.test) && (r.status != "skip" || !r.logged(testkit.OtherTierMarker))
 		})
 	})
 }

@@ -17,6 +17,8 @@ func TestNamedTests(t *testing.T) {
 		want   string
 	}{
 		"only the named subtest runs":      {[]string{"TestPasses", "TestBothFail/server"}, true, "2 passed, 0 failed"},
+		"a wildcard selects subtests":      {[]string{"TestBothFail/*rver"}, true, "1 passed, 0 failed"},
+		"a wildcard matches no subtest":    {[]string{"TestPasses/*"}, false, "sample TestPasses/* (it did not run"},
 		"a missing server is a skip":       {[]string{"TestNoServer"}, true, "SKIPPED (no PostgreSQL here)"},
 		"a test no longer exists":          {[]string{"TestPasses", "TestGone"}, false, "sample TestGone (it did not run"},
 		"a subtest no longer exists":       {[]string{"TestServerFails/gone"}, false, "sample TestServerFails/gone (it did not run"},
