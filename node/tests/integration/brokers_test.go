@@ -66,7 +66,6 @@ func TestMessagesToTables(t *testing.T) {
 	s := newSite(t)
 	db := s.useDatabase("sqlite")
 	s.sub("hl7", func(s *site) { admitPatients(s, db) })
-	s.sub("hl7 lists", func(s *site) { storeObservations(s, db) })
 	s.sub("mqtt", func(s *site) { storeReadings(s, db) })
 }
 

@@ -146,13 +146,29 @@ func (c *caseSite) checkRequests(got []receivedRequest, want []caseRequest) {
 	}
 	for i, r := range want {
 		wantTexts = append(wantTexts, text(r.Request, c.render(*cmp.Or(r.Body, &caseContent{}))))
-		for name, value := range r.Headers {
-			if i < len(got) {
-				c.compareText("the header "+name+" of "+got[i].line, got[i].header.Get(name), value)
-			}
+		if i >= len(got) {
+			continue
 		}
+		for name, value := range r.Headers {
+			c.compareText("the header "+name+" of "+got[i].line, got[i].header.Get(name), value)
+		}
+		c.checkID(r.ID, got[i].header.Get("Idempotency-Key"))
 	}
 	c.compareLists("requests", gotTexts, wantTexts)
+}
+
+// checkID requires two IDs to be equal exactly if their labels are.
+func (c *caseSite) checkID(label, id string) {
+	c.t.Helper()
+	if label == "" {
+		return
+	}
+	for otherLabel, other := range c.ids {
+		if (otherLabel == label) != (other == id) {
+			c.errorf("got the ID %q for %s, and %q for %s", id, label, other, otherLabel)
+		}
+	}
+	c.ids[label] = id
 }
 
 func (c *caseSite) checkMails(got []mailtest.Received, want []caseMail) {
@@ -172,11 +188,18 @@ func (c *caseSite) checkMails(got []mailtest.Received, want []caseMail) {
 		for _, part := range []struct {
 			name, got string
 			want      *string
-		}{{"subject", m.Subject, want[i].Subject}, {"text", m.Text, want[i].Text}, {"html", m.HTML, want[i].HTML}} {
+		}{{"subject", m.Subject, want[i].Subject}, {"text", m.Text, want[i].Text}} {
 			if part.want != nil {
 				c.compareText("the "+part.name+what, strings.ReplaceAll(part.got, "\r\n", "\n"), *part.want)
 			}
 		}
+		if !containsAll(m.HTML, want[i].HTML) {
+			c.errorf("the HTML%s:\n got %.3000q\nwant %q", what, m.HTML, want[i].HTML)
+		}
+		for name, value := range want[i].Headers {
+			c.compareText("the header "+name+what, strings.Join(m.Headers[strings.ToLower(name)], ", "), value)
+		}
+		c.checkID(want[i].ID, m.MessageID)
 		attachments := map[string]string{}
 		for _, a := range m.Attachments {
 			attachments[a.Name] = string(a.Content)

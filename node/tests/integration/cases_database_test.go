@@ -38,7 +38,7 @@ func (c *caseSite) newDatabase(pool *casePool, role string, setup []string) (*ca
 		db.client = c.openSQL("sqlite3", sqliteuri.Of(path, url.Values{"_pragma": {"busy_timeout(60000)", "journal_mode(wal)", "synchronous(off)"}}))
 	default:
 		server := pool.server(c.t, c.kind, c.spec.Server)
-		driver, options, dsn := "pgx", "", server.DSN()+" dbname="+name
+		driver, options, dsn := "pgx", "", server.DSN()+" default_query_exec_mode=describe_exec dbname="+name
 		if db.driver == "mysql" {
 			driver, options = "mysql", " CHARACTER SET utf8mb4"
 			dsn = strings.TrimSuffix(server.DSN(), server.Database) + name + "?multiStatements=true&time_zone=" + url.QueryEscape("'+00:00'")

@@ -81,14 +81,14 @@ func (c *caseSite) testChannel(channel settings) settings {
 }
 
 // validate compares the problems of the integration, and reports whether it has runs to perform.
-func (c *caseSite) validate() (model.Model, bool) {
+func (c *caseSite) validate() bool {
 	if len(c.spec.Runs)+len(c.spec.Problems) == 0 && c.spec.Warnings == nil {
 		c.t.Fatal("case.yaml requires runs, problems or warnings")
 	}
 	m, err := c.model(model.File)
 	if err != nil {
 		c.checkProblems("problems", []model.Problem{{Message: err.Error()}}, c.spec.Problems)
-		return m, false
+		return false
 	}
 	byWarning := map[bool][]model.Problem{}
 	for _, p := range generate.Validate(m) {
@@ -98,7 +98,7 @@ func (c *caseSite) validate() (model.Model, bool) {
 	if c.spec.Warnings != nil {
 		c.checkProblems("warnings", byWarning[true], *c.spec.Warnings)
 	}
-	return m, !c.t.Failed() && len(c.spec.Runs) > 0
+	return !c.t.Failed() && len(c.spec.Runs) > 0
 }
 
 func (c *caseSite) checkProblems(what string, got []model.Problem, want []caseProblem) {
@@ -110,8 +110,10 @@ func (c *caseSite) checkProblems(what string, got []model.Problem, want []casePr
 	}
 }
 
-func (c *caseSite) install(m model.Model) {
+func (c *caseSite) install(file string) {
 	c.t.Helper()
+	m, err := c.model(file)
+	c.must(err)
 	c.deployModel(m)
 	c.sender.source, c.sender.channel = m.Source, generate.ChannelSpec(m)
 	c.partners.queued = slices.ContainsFunc(m.Targets, func(t model.Target) bool { return *cmp.Or(t.Queue, new(false)) })

@@ -76,15 +76,18 @@ type caseReply struct {
 }
 
 type caseMail struct {
-	To                  oneOrMore[string]
-	Subject, Text, HTML *string
-	Attachments         map[string]caseContent
+	To, HTML      oneOrMore[string]
+	Subject, Text *string
+	Attachments   map[string]caseContent
+	Headers       map[string]string
+	ID            string
 }
 
 type caseRequest struct {
 	Request string
 	Body    *caseContent
 	Headers map[string]string
+	ID      string
 }
 
 func (r *caseRequest) UnmarshalYAML(n *yaml.Node) error {

@@ -1,12 +1,14 @@
 package integration_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/wire/integrations"
 )
 
@@ -61,18 +63,18 @@ type caseSite struct {
 
 	seen    map[string]bool               // attempts, failed messages and rejected records of earlier runs
 	records []integrations.RejectedRecord // rejected by earlier runs, oldest first
+	ids     map[string]string             // idempotency keys and Message-IDs, by the label that the case gives them
 	failure string                        // correlation ID of the last failed run
 }
 
 func runCase(t *testing.T, pool *casePool, folder caseFolder, kind string) {
 	testkit.NoRerun(t)
-	c := &caseSite{site: &site{t: t, name: pool.newName()}, folder: folder, spec: folder.load(t, kind), kind: kind, seen: map[string]bool{}}
-	m, valid := c.validate()
-	if !valid {
+	c := &caseSite{site: &site{t: t, name: pool.newName()}, folder: folder, spec: folder.load(t, kind), kind: kind, seen: map[string]bool{}, ids: map[string]string{}}
+	if !c.validate() {
 		return
 	}
 	c.connectAll(pool)
-	c.install(m)
+	c.spec.Runs[0].Integration = cmp.Or(c.spec.Runs[0].Integration, model.File)
 	for i, run := range c.spec.Runs {
 		c.step = fmt.Sprintf("run %d", i+1)
 		if run.About != "" {
@@ -87,20 +89,20 @@ func runCase(t *testing.T, pool *casePool, folder caseFolder, kind string) {
 
 // play performs a run, and compares everything that it can have changed.
 func (c *caseSite) play(run caseRun) {
-	if run.Integration != "" {
-		m, err := c.model(run.Integration)
-		c.must(err)
-		c.install(m)
-	}
-	c.db.execute(c, run.Before)
-	c.source.execute(c, run.SourceBefore)
 	for name, content := range run.Existing {
 		path := filepath.Join(c.out, name)
 		c.must(os.MkdirAll(filepath.Dir(path), 0o700))
 		c.must(os.WriteFile(path, []byte(c.render(content)), 0o644))
 	}
-	tables, sourceTables, files := c.db.tables(c), c.source.tables(c), c.outputFiles()
+	files := c.outputFiles()
 	c.partners.script(c, run.Replies)
+	// From here on, a channel that polls can start the run.
+	c.db.execute(c, run.Before)
+	c.source.execute(c, run.SourceBefore)
+	tables, sourceTables := c.db.tables(c), c.source.tables(c)
+	if run.Integration != "" {
+		c.install(run.Integration)
+	}
 
 	c.checkOutcome(run, c.perform(run))
 	c.checkRejections(run.Rejections)
