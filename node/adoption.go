@@ -16,6 +16,9 @@ func (n *Node) newAdoption() *adoption.Manager {
 		Upgraded: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.SafeDefaults, "the migration")
 		},
+		Integrations: func(ctx context.Context, snap *odb.Snapshot, isKept func(adoption.Setting) bool) ([]adoption.Setting, error) {
+			return n.integrations.Settings(ctx, snap, n.deployer, isKept)
+		},
 		Running: func() *odb.Snapshot { return n.rec.Snapshot() },
 		Announce: func(revision int64) {
 			n.roster.Hint(revision)

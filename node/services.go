@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/all"
-	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/ops/flowmap"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
@@ -175,10 +175,8 @@ func (n *Node) newOutcomes() *outcomes.Ledger {
 // openInvoker builds the invoker, with the operations that services can call.
 func (n *Node) openInvoker() error {
 	granted := secrets.Lookup(n.secrets.Lookup)
-	notations := inventory.Operations(func() inventory.Sources { return n.deployer })
 	host, err := service.NewHost(
 		n.ledger.Operations(),
-		notations,
 		n.workflows.Operations(),
 		n.topics.Operations(),
 		zatoapi.Operations(n.topics),
@@ -278,6 +276,7 @@ func (n *Node) openEngines() (err error) {
 		Changed:           n.changed,
 		Peers:             n.distribution,
 		Engines:           deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python},
+		Generate:          effective.Code,
 		Needed:            n.workflows.Needed,
 		AdmitWorkflows:    func(ctx context.Context, signals bool) error { return n.features().AdmitWorkflows(ctx, signals) },
 	})

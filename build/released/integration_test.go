@@ -104,7 +104,7 @@ func TestIntegrationSources(t *testing.T) {
 		}
 		dir := copySources(t, fixture, name)
 		test := []string{"test", dir, "--timeout", "1m"}
-		for _, command := range [][]string{test, {"generate", dir}, test} {
+		for _, command := range [][]string{test, {"generate", dir, "--check"}, {"generate", dir}, test} {
 			if out, code := signalbox(t, command...); code != 0 {
 				t.Errorf("%s: %s exited with %d: %s", sources, command[0], code, out)
 			}

@@ -30,6 +30,7 @@ func TestInterruptedWork(t *testing.T) {
 				if v.redeployed {
 					regenerate(t, n, v.fixture, "notices", "reminders")
 				}
+				awaitGeneratedCode(t, n, !v.redeployed, "notices", "reminders")
 				update(t, n, "outgoing", "keep.partner", object{"enabled": true, "url": p.url})
 				update(t, n, "outgoing", "keep.outbox", object{"enabled": true, "port": p.smtpPort})
 			})

@@ -74,6 +74,7 @@ func TestSamples(t *testing.T) {
 					redeploy(t, n, release, name)
 				}
 			}
+			checkEffectiveCode(t, n, v)
 			n.Deploy("query", queryService)
 			update(t, n, "outgoing", "keep.partner", object{"enabled": true, "url": p.url})
 			update(t, n, "outgoing", "keep.lab", object{"enabled": true, "port": p.hl7Port})

@@ -490,6 +490,8 @@ func serviceChanges(snap *odb.Snapshot, pkg, hash string, services []string) []o
 	return out
 }
 
+func (b *box) GeneratedFiles(deploy.Source) map[string][]byte { return nil }
+
 func (b *box) Activate(ctx context.Context, hash string, actor odb.Actor, reason string) (deploy.Result, error) {
 	src, err := b.Source(ctx, hash)
 	if err != nil {

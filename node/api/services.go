@@ -67,6 +67,8 @@ type Source struct {
 	Files   map[string]File `json:"files" jsonschema:"files by path within the package"`
 
 	Withheld []string `json:"withheld,omitempty" jsonschema:"paths of the files that are omitted because they can contain passwords"`
+
+	Generated map[string]File `json:"generated,omitempty" jsonschema:"the code of integration.yaml, if the node runs it instead of these files; the lines in errors refer to it"`
 }
 
 // RollbackService asks for an earlier version of the package that a service is in.

@@ -17,6 +17,10 @@ import (
 const generateLong = `Reads integration.yaml in a package folder, and writes the service, its test
 and its channel or job. It does not contact a cluster.
 
+A package whose code is unedited runs from integration.yaml. After the first
+time, you therefore need this command only if the channel, the job or a queue
+changes. --check tells you whether that is the case.
+
 The channel or job is written to definitions.yaml in the folder or, for a
 package in a project's packages folder, to the project's definitions folder.
 
@@ -41,7 +45,7 @@ func newGenerate(a *app) *cobra.Command {
 			return a.generate(dir, check, force)
 		},
 	}
-	cmd.Flags().BoolVar(&check, "check", false, "write nothing; show the difference and exit with code 1 if a file is out of date")
+	cmd.Flags().BoolVar(&check, "check", false, "write nothing; show the difference and exit with code 1 if a definition, or code that runs, is out of date")
 	cmd.Flags().BoolVar(&force, "force", false, "also replace manually edited files, and convert a package of the earlier mapper")
 	cmd.MarkFlagsMutuallyExclusive("check", "force")
 	return cmd
@@ -53,6 +57,9 @@ func (a *app) generate(dir string, check, force bool) error {
 		return fmt.Errorf("generate %s: %w", dir, err)
 	}
 	a.warnAll(plan.Warnings)
+	if check {
+		plan.OmitUnusedCode()
+	}
 	changes := new(promote.Differ).Files(plan.Before, plan.After)
 	var refusal error
 	switch {

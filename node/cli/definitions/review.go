@@ -20,6 +20,9 @@ func newReview(a *app) *cobra.Command {
 lose data, and signalbox todo lists the definition. --adopt stores the safe
 value. --keep retains the pinned value, and removes the item from the list.
 
+For an item about integrations, name the service of any of them. --keep then
+removes the item for all.
+
 The command exits with 4 if the setting is already decided.`,
 		Example: `  signalbox review channel invoices.mail --adopt
   signalbox review security partner-tokens --keep`,

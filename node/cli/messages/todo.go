@@ -120,7 +120,9 @@ func describeItem(item todo.TodoItem) string {
 	case todo.KindRemoval:
 		return "removal of " + screen.Plural(item.Count, "row")
 	case todo.KindSetting:
-		if s := item.Setting; s != nil {
+		if s := item.Setting; s != nil && s.Integrations != nil {
+			return "the upgrade of " + screen.Plural(len(s.Integrations), "integration")
+		} else if s != nil {
 			return fmt.Sprintf("the %s's setting %s", s.Kind, s.Field)
 		}
 	case todo.KindPaused:

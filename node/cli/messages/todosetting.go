@@ -6,7 +6,10 @@ func settingChoices(item todo.TodoItem) []choice {
 	s := item.Setting
 	review := suggest("review", s.Kind, item.Subject)
 	choices := []choice{choose("to set the safe value:", review.with("--adopt"))}
-	if !s.Adoptable {
+	switch {
+	case s.Integrations != nil:
+		choices[0] = choose("to edit integration.yaml as a file:", suggest("export").with("--project", "FOLDER"))
+	case !s.Adoptable:
 		choices[0] = choose("to correct it:", suggest("set", s.Kind, item.Subject, s.Field+"=VALUE"))
 	}
 	if s.Pinned {

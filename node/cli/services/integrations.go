@@ -79,7 +79,6 @@ func showIntegrations(o *screen.Screen, all []integrations.Summary) {
 	for _, s := range all {
 		for _, note := range append([]string{
 			s.Reason, waitText(s.Waiting), s.ModelError,
-			screen.Pick(s.Outdated, "an earlier release generated it; regenerate it to get the corrections and counts", ""),
 			screen.Pick(len(s.Missing) > 0, "its input lacks "+strings.ReplaceAll(strings.Join(s.Missing, ", "), `\.`, "."), ""),
 			screen.Pick(s.Failed > 0, screen.Plural(s.Failed, "failed input")+" to correct, resend or discard; see signalbox messages --unresolved", ""),
 			screen.Pick(s.Unresolved > 0, screen.Plural(s.Unresolved, "rejected record")+" to resend or discard; see signalbox messages --unresolved", ""),

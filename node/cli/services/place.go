@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 )
@@ -25,7 +26,7 @@ func buildMessages(pkg string, messages []engine.Message) []client.BuildMessage 
 func showPlace(s *screen.Screen, found *deploy.Found, m client.BuildMessage) {
 	source := ""
 	if found != nil && m.File != "" {
-		source = string(found.Files[m.File])
+		source = compiledText(found, m.File)
 		m.File = found.Path(m.File)
 	}
 	text := m.Text
@@ -40,6 +41,11 @@ func showPlace(s *screen.Screen, found *deploy.Found, m client.BuildMessage) {
 		s.Line("    %s", screen.CleanLine(strings.TrimRight(l, "\r\n")))
 	}
 	showExcerpt(s, source, m.Line, m.Column)
+}
+
+// compiledText returns the text to which the lines in a file's errors refer.
+func compiledText(found *deploy.Found, path string) string {
+	return string(effective.Code(found.Files).Over(found.Files)[path])
 }
 
 // showExcerpt writes one line of a source and marks a column, counted in characters

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/engine/python"
@@ -122,8 +123,11 @@ func (t *tester) pkg(ctx context.Context, runner engine.Engine, found *deploy.Fo
 	if err != nil {
 		return testReport{}, err
 	}
-	report := engine.TestReport{Package: found.Name}
+	report, generated := engine.TestReport{Package: found.Name}, effective.Code(found.Files)
+	src.Files = generated.Over(src.Files)
 	switch {
+	case len(generated.Errors) > 0:
+		err = generated.Err(found.Name)
 	case len(found.Errors) > 0:
 		err = &engine.BuildError{Messages: found.Errors}
 	case len(found.TestErrors) > 0:
@@ -220,7 +224,7 @@ func (t *tester) tellError(found *deploy.Found, e *engine.TestError) {
 		at = client.BuildMessage{File: found.Path(e.File), Line: e.Line, Column: e.Column, Text: ""}.String()
 	}
 	o.Line("    %s%s", o.Paint(screen.Bold, screen.Clean(at)), screen.CleanText(indentRest(e.Message)))
-	showExcerpt(o, string(found.Files[e.File]), e.Line, e.Column)
+	showExcerpt(o, compiledText(found, e.File), e.Line, e.Column)
 }
 
 // indentRest keeps the lines of a message under its first one.

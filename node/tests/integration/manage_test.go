@@ -248,3 +248,16 @@ func pausedListener(s *site) {
 	s.must(s.API.ResumeIntegration(s.t.Context(), s.name))
 	s.done(1, 0, 0)
 }
+
+// warnedOf reports whether the status warns of the integration, which must have no finding.
+func (s *site) warnedOf() bool {
+	s.t.Helper()
+	status, err := s.API.Status(s.t.Context())
+	s.must(err)
+	for _, f := range status.Health.Findings {
+		if strings.HasPrefix(f.Name, s.name) {
+			s.t.Errorf("unexpected finding: %s", f.Message)
+		}
+	}
+	return strings.Contains(fmt.Sprint(status.Warnings), s.name)
+}

@@ -8,12 +8,15 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/todo"
 )
 
 // Each released package delivers its sample, is opened and saved, and then delivers the same again.
@@ -35,12 +38,12 @@ func TestRegeneratedPackagesDeliverTheSame(t *testing.T) {
 			input := s.deployReleased(name)
 			before := s.deliverSample(mediaType, input, 1) + requests.String()
 			s.equal("delivered by the released package", strings.Contains(before, "Ö2"), true)
-			s.equal("listed as outdated", s.warnedOf(), true)
+			s.equal("to-do list", s.upgradeItem(), todo.SettingMapperCode)
 
 			s.saveAgain(func(*integrations.SaveRequest) {})
 			requests = s.recordPartner()
 			s.equal("the regenerated result", s.deliverSample(mediaType, input, 2)+requests.String(), before)
-			s.equal("still listed as outdated", s.warnedOf(), false)
+			s.equal("to-do list afterwards", s.upgradeItem(), "")
 		})
 	}
 }
@@ -99,17 +102,17 @@ func (s *site) deliverSample(mediaType, input string, number int) (written strin
 	return written
 }
 
-// warnedOf reports whether the status warns of the integration, which must have no finding.
-func (s *site) warnedOf() bool {
+// upgradeItem returns the reason of the to-do item of the kind setting that lists the integration, or "".
+func (s *site) upgradeItem() string {
 	s.t.Helper()
-	status, err := s.API.Status(s.t.Context())
+	list, err := client.Call(s.t.Context(), s.API, todo.ListTodo, wire.None{})
 	s.must(err)
-	for _, f := range status.Health.Findings {
-		if strings.HasPrefix(f.Name, s.name) {
-			s.t.Errorf("unexpected finding: %s", f.Message)
+	for _, item := range list.Items {
+		if item.Setting != nil && slices.Contains(item.Setting.Integrations, s.name) {
+			return item.Reason
 		}
 	}
-	return strings.Contains(fmt.Sprint(status.Warnings), s.name)
+	return ""
 }
 
 func (s *site) saveAgain(edit func(*integrations.SaveRequest)) {

@@ -34,7 +34,7 @@ type Summary struct {
 	Remembers bool `json:"remembers,omitempty" jsonschema:"it has the step changed"`
 	Mirrors   bool `json:"mirrors,omitempty" jsonschema:"a target removes the rows that a complete input lacks"`
 
-	Outdated   bool   `json:"outdated,omitempty" jsonschema:"the mapper of an earlier release generated it, so it lacks corrections and counts"`
+	Outdated   bool   `json:"outdated,omitempty" jsonschema:"it has no integration.yaml and counts no records, because the former mapper generated it"`
 	Edited     bool   `json:"edited,omitempty" jsonschema:"its generated code was changed manually"`
 	ModelError string `json:"model_error,omitempty"`
 

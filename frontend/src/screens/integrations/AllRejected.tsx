@@ -67,7 +67,6 @@ function Affected({ cluster, items, wanted }: { cluster: Cluster; items: Integra
 
 function Records({ cluster, of }: { cluster: Cluster; of: IntegrationSummary }) {
   const runs = useActivity(cluster.id, of.name, !!of.failed && !of.outdated).data?.runs
-  if (of.outdated) return <div className="box warn"><strong>{t('integrations.outdated')}</strong><p>{t('integrations.outdated.help')}</p></div>
   return (
     <>
       <FailedInputs cluster={cluster} of={of} runs={runs} />

@@ -92,13 +92,6 @@ function Notices({ cluster, of, changed }: Props & { changed: IntegrationChanged
           </div>
         </div>
       )}
-      {of.outdated && (
-        <div className="box warn">
-          <strong>{t('integrations.outdated')}</strong>
-          <p>{t('integrations.outdated.help')}</p>
-          {edits && <a href={editorAt(cluster.id, of.name)}>{t('integrations.outdated.open')}</a>}
-        </div>
-      )}
       {of.model_error && <div className="box warn"><strong>{t('integrations.invalid')}</strong> {of.model_error}</div>}
     </>
   )

@@ -79,7 +79,6 @@ function Row({ cluster, of }: { cluster: Cluster; of: IntegrationSummary }) {
           {of.queues?.filter((one) => one.state !== 'active' || one.rejected > 0).map(({ name, target, waiting, rejected }) => (
             <span key={name} className="badge" data-tone="warning">{t('integrations.queues.badge', { target, waiting, rejected })}</span>
           ))}
-          {of.outdated && <span className="badge" data-tone="warning">{t('integrations.outdated')}</span>}
         </div>
       </td>
       <td title={causeText(of.cause) ?? of.reason}><IntegrationStatus cluster={cluster} of={of} /></td>

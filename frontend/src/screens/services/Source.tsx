@@ -39,7 +39,8 @@ export function Source({ cluster, service, place, error }: Props) {
         {may(cluster, 'developer') && hash !== service.hash && <Button component="a" href={href(['c', cluster.id, 'package', service.package], { hash, ...position })}>{t('source.editThis')}</Button>}
       </div>
       {source.data?.withheld && <p className="quiet small">{t('source.withheld', { files: source.data.withheld.join(', ') })}</p>}
-      <Shown of={source}>{({ files }) => <Viewer files={files} place={position} error={errorText(error)} />}</Shown>
+      {source.data?.generated && <p className="quiet small">{t('source.generated', { files: Object.keys(source.data.generated).join(', ') })}</p>}
+      <Shown of={source}>{({ files, generated }) => <Viewer files={{ ...files, ...generated }} place={position} error={errorText(error)} />}</Shown>
     </>
   )
 }

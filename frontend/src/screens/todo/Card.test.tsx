@@ -92,6 +92,7 @@ it('a job run is decided by its ID and attempt', async () => {
 it.each([
   { reason: 'seen_flag', setting: { pinned: true, adoptable: true }, text: 'skips mail that a person has read', verbs: ['keep', 'adopt'] },
   { reason: 'any_audience', setting: { pinned: true }, text: 'issued for other applications', verbs: ['keep'] },
+  { reason: 'empty_retains', setting: { pinned: true, integrations: ['prices', 'stock'] }, text: 'Open stock', verbs: ['keep'] },
   { reason: 'address_in_use', setting: { other: 'router' }, text: 'Open router', verbs: [] },
 ])('the setting $reason offers only the decisions that the server accepts', async ({ reason, setting, text, verbs }) => {
   const box = document.createElement('div')

@@ -30,7 +30,6 @@ export const faults = {
   'fault.user': 'Geben Sie einen Benutzernamen ohne Doppelpunkt und Zeilenumbruch ein.',
   'notice.accountsLost': 'Mit einer früheren Datenbank gingen Konten verloren. Legen Sie auf dem Host eines Knotens einen neuen ersten Administrator an; der Befehl steht unter Details.',
   'notice.codeMissing': 'In der Datenbank des Clusters fehlt Code von Diensten, der daher auch in einer Sicherung fehlen würde. Stellen Sie die unter Details genannten Pakete erneut bereit.',
-  'notice.integrationsOutdated': 'Diese Integrationen stammen aus einer früheren Version und können falsche Werte speichern: {list}. Bearbeiten und speichern Sie jede davon.',
   'notice.integrationsPaused': 'Diese Integrationen haben einen pausierten Kanal: {list}',
   'notice.jobPaused': 'Der Job {name} wurde nach wiederholten Fehlern pausiert.',
   'notice.jobsAmbiguous': 'Weitere Jobs mit mehrdeutigem Zeitplan: {count}',

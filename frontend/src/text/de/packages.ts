@@ -127,6 +127,7 @@ export const packages = {
   'source.ending': 'Nur das Ende der letzten Zeile ist anders.',
   'source.faulty': '(hat Fehler)',
   'source.files': 'Dateien des Pakets',
+  'source.generated': 'Diese Dateien werden so angezeigt, wie der Knoten sie aus integration.yaml generiert, nicht wie sie gespeichert sind: {files}',
   'source.help': 'Alle Dateien des Pakets {name}',
   'source.of': 'Code von {path}',
   'source.same': 'Die Dateien sind gleich.',

@@ -126,6 +126,7 @@ export const packages = {
   'source.ending': 'Only the final line ending differs.',
   'source.faulty': '(has errors)',
   'source.files': 'Package files',
+  'source.generated': 'These files are shown as the node generates them from integration.yaml, not as they are stored: {files}',
   'source.help': 'All files in package {name}',
   'source.of': 'Source of {path}',
   'source.same': 'The files are identical.',

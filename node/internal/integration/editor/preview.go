@@ -80,8 +80,8 @@ func (e Editor) run(ctx context.Context, m model.Model, s integrations.Sample) (
 		return nil, err
 	}
 	code := deploy.Source{Name: m.Name, Files: map[string][]byte{}}
-	for path, text := range generated.Files {
-		code.Files[path] = []byte(text)
+	for _, path := range generate.CodeFiles { // without the model, because an invalid one is previewed too
+		code.Files[path] = []byte(generated.Files[path])
 	}
 	result, err := e.Trials.PreviewIntegration(ctx, trial.IntegrationPreview{
 		Package: code, Service: generated.Service, Records: json.RawMessage(s.Records), Meta: metaOf(m, s), OnRead: e.OnRead, ColumnTypes: e.columnTypes,

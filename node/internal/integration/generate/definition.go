@@ -130,6 +130,13 @@ func addDecodingSettings(fixed map[string]any, s model.Source) {
 	}
 }
 
+// DecodesAlike reports whether a channel needs the same generated settings for two sources.
+func DecodesAlike(a, b model.Source) bool {
+	first, _ := generatedSettings(model.Model{Source: a})
+	second, _ := generatedSettings(model.Model{Source: b})
+	return maps.Equal(first, second)
+}
+
 // ChannelSpec returns the model's channel with the generated settings, or nil if it has none.
 func ChannelSpec(m model.Model) map[string]any {
 	if m.Source.Channel == nil {

@@ -25,9 +25,10 @@ const (
 	maxExpression = 4000
 )
 
+// The generated source files.
 const (
-	integrationFile = "src/integration.ts"
-	mainFile        = "src/main.ts"
+	IntegrationFile = "src/integration.ts"
+	MainFile        = "src/main.ts"
 	testFile        = "src/main.test.ts"
 )
 
@@ -36,7 +37,7 @@ const (
 const sdkLevel = "sdkLevel3"
 
 // CodeFiles lists the generated source files. It is read-only.
-var CodeFiles = []string{integrationFile, mainFile, testFile}
+var CodeFiles = []string{IntegrationFile, MainFile, testFile}
 
 // Result is a generated package. It may be deployed only if its problems are [Valid].
 type Result struct {
@@ -72,7 +73,7 @@ func Stages(m model.Model) []model.Stage {
 func Generate(m model.Model) Result {
 	g := newGenerator(m)
 	r := Result{Service: g.serviceName(), Definitions: g.definitions()}
-	r.Files = map[string]string{integrationFile: g.integrationCode(), mainFile: g.mainCode(r.Service), testFile: g.testCode()}
+	r.Files = map[string]string{IntegrationFile: g.integrationCode(), MainFile: g.mainCode(r.Service), testFile: g.testCode()}
 	r.Queues = g.queueDefinitions()
 	for name, code := range r.Files {
 		r.Files[name] = Stamp("//", code)

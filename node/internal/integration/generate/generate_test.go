@@ -19,6 +19,8 @@ import (
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 )
 
+const integrationFile, mainFile = IntegrationFile, MainFile
+
 var render = flag.String("render", "", "write the generated packages to this folder, for the type checker")
 
 // cases returns the files of each archive in testdata.

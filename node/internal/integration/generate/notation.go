@@ -10,13 +10,6 @@ import (
 	"signalbox.internal/node/internal/runtime/columns"
 )
 
-// Notations returns the columns that an integration checks in each file before it writes anything.
-func Notations(m model.Model) []filenotation.Column {
-	g := newGenerator(m)
-	g.integrationCode()
-	return g.checkedColumns(nil)
-}
-
 // fieldNotation returns the decimal mark or date pattern of a declared field, or "" if it is invalid. A field of
 // text can have either, because its targets convert it.
 func (r *report) fieldNotation(at, typ, read string) string {

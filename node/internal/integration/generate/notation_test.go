@@ -3,7 +3,17 @@ package generate
 import (
 	"fmt"
 	"testing"
+
+	"signalbox.internal/node/internal/integration/model"
+	filenotation "signalbox.internal/node/internal/payload/notation"
 )
+
+// Notations returns the columns that an integration checks in each file before it writes anything.
+func Notations(m model.Model) []filenotation.Column {
+	g := newGenerator(m)
+	g.integrationCode()
+	return g.checkedColumns(nil)
+}
 
 func TestNotations(t *testing.T) {
 	const start = `source: {channel: {transport: file, connection: in}, format: csv, decimal: comma, date_format: dd/MM/yyyy}

@@ -87,7 +87,6 @@ func (r *recorder) operations() map[string]service.Operation {
 	return map[string]service.Operation{
 		"integration.begin":      returning(map[string]string{"run": "run", "time": "2027-03-01T00:00:00Z"}),
 		"integration.checkTable": returning(nil),
-		"integration.notations":  returning(nil),
 		"integration.commit":     r.commit,
 	}
 }

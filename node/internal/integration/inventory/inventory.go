@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
@@ -30,8 +31,12 @@ type Integration struct {
 type Package struct {
 	Model    model.Model
 	Invalid  error // why the model cannot be read
-	Outdated bool  // the mapper generated it
+	Outdated bool  // the mapper generated it, so it has no integration.yaml and counts no records
 	Edited   bool  // generated code was changed manually
+
+	runsEditedCode  bool
+	predatesRelease bool   // an earlier release has generated its code
+	rejection       string // why its integration.yaml cannot run
 }
 
 // Sources reads packages; *deploy.Deployer implements it.
@@ -135,6 +140,11 @@ func packageOf(files map[string][]byte) *Package {
 		}
 		p.Model, p.Invalid = generate.Parse(files[model.File])
 		p.Edited = len(generate.Edited(texts)) > 0
+		p.runsEditedCode = effective.IsEdited(files)
+		p.predatesRelease = files[generate.IntegrationFile] != nil && !deploy.Source{Files: files}.IsOfThisRelease()
+		if errs := effective.Code(files).Errors; len(errs) > 0 {
+			p.rejection = errs[0].String()
+		}
 	case files[legacy.File] != nil:
 		p.Model, p.Invalid = legacy.Convert(files[legacy.File], nil)
 		p.Outdated, p.Edited = true, legacy.Edited(files)

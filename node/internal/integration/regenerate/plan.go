@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
@@ -127,6 +128,14 @@ func (p *Plan) planCode(code map[string]string) {
 			edited = legacy.Edited(p.files)
 		}
 		p.change(p.path(name), p.files[name], []byte(code[name]), edited)
+	}
+}
+
+// OmitUnusedCode removes the changes of code that has no effect, because the package runs from its model.
+func (p *Plan) OmitUnusedCode() {
+	for name := range effective.Code(p.files).Files {
+		delete(p.Before, p.path(name))
+		delete(p.After, p.path(name))
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -196,6 +197,17 @@ func (pl Planner) storedSource(c *endpoint.Call, hash string) (deploy.Source, er
 		return deploy.Source{}, nil
 	}
 	return src, err
+}
+
+// Differences warns about the channel, job and queues of a changed integration that are not as it describes them.
+func (p *Package) Differences(after *odb.Snapshot) []engine.Message {
+	if !p.Changed {
+		return nil
+	}
+	if differences := effective.Code(p.Source.Files).Differences; differences != nil {
+		return differences(after)
+	}
+	return nil
 }
 
 // Compile compiles the changed packages without storing them, sets their services and warnings,

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// addSettings adds an item for each undecided pin, and for each definition that breaks a rule.
+// addSettings adds an item for each undecided pin or integration, and for each definition that breaks a rule.
 func (l *listing) addSettings(ctx context.Context) error {
 	settings, err := l.Settings(ctx, l.Snapshot())
 	for _, s := range settings {
@@ -19,12 +19,14 @@ func (l *listing) addSettings(ctx context.Context) error {
 		l.add(todowire.TodoItem{
 			Kind:    todowire.KindSetting,
 			Subject: s.Definition.Name,
-			Count:   1,
+			Count:   int64(1 + len(s.Further)),
 			Action:  todowire.ActionReview,
 			Role:    role,
 			Reason:  s.Code,
 			Detail:  s.Reason,
-			Setting: &todowire.TodoSetting{Kind: s.Definition.Kind, Field: s.Field, Pinned: s.Pinned, Adoptable: s.Safe != "", Other: s.Other},
+			Setting: &todowire.TodoSetting{
+				Kind: s.Definition.Kind, Field: s.Field, Pinned: s.Pinned, Adoptable: s.Safe != "", Other: s.Other, Integrations: s.Integrations,
+			},
 		}, s.Definition.ID+s.Field)
 	}
 	return err

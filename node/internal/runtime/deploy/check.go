@@ -62,7 +62,12 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 		out.Errors = invalid[0].Messages
 		return nil
 	}
-	runnable.Hash, runnable.Files = out.Hash, src.storedFiles()
+	g, _, err := d.modules.toRun(src)
+	if invalid := BuildErrors(err); len(invalid) > 0 {
+		out.Errors = invalid[0].Messages
+		return nil
+	}
+	runnable.Hash, runnable.Files = out.Hash, g.Over(src.storedFiles())
 	checked, err := d.modules.engines[src.Engine()].Check(ctx, runnable)
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
 		out.Errors, out.Services, out.Warnings = build.Messages, checked.Services, checked.Warnings
@@ -71,7 +76,7 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 	if err != nil {
 		return err
 	}
-	out.Services, out.Warnings = checked.Services, slices.Concat(src.ignoredPython(), src.UnusedFiles(snap, true), checked.Warnings)
+	out.Services, out.Warnings = checked.Services, slices.Concat(src.ignoredPython(), src.UnusedFiles(snap, true), g.WarningsIn(snap), checked.Warnings)
 	slices.SortFunc(out.Services, func(a, b engine.CheckedService) int { return cmp.Compare(a.Name, b.Name) })
 	pkg := odb.Package{Hash: out.Hash, Name: src.Name, Engine: src.Engine()}
 	for i, s := range out.Services {
@@ -152,5 +157,10 @@ func (d *Deployer) Test(ctx context.Context, src Source, filter string, timeout 
 	if err != nil {
 		return engine.TestReport{Package: src.Name}, &engine.BuildError{Package: src.Name, Messages: []engine.Message{settingsMessage(src, err)}}
 	}
+	g, err := d.modules.generated(src)
+	if err != nil {
+		return engine.TestReport{Package: src.Name}, err
+	}
+	runnable.Files = g.Over(runnable.Files)
 	return d.modules.engines[src.Engine()].Test(ctx, runnable, engine.TestOptions{Filter: filter, Timeout: timeout})
 }

@@ -26,6 +26,8 @@ type Config struct {
 	// Cache keeps the code of packages in front of Store; nil keeps nothing.
 	Cache   *Cache
 	Engines Engines
+	// Generate makes integrations run from their integration.yaml. It may be nil.
+	Generate Generator
 	// Changed is told of each new revision and returns when this node runs it.
 	Changed func(ctx context.Context, revision int64) error
 	// Admit rejects changes that another member's release does not support. It may be nil.
@@ -69,7 +71,7 @@ type Deployer struct {
 // registry follow the snapshot. Both share what is prepared.
 func New(cfg Config) (*Deployer, *Manager, error) {
 	log := cmp.Or(cfg.Log, slog.Default()).With("component", "deploy")
-	mods := newModules(cfg.Engines)
+	mods := newModules(cfg.Engines, cfg.Generate)
 	if cfg.Cache == nil {
 		cfg.Cache = NewCache("", cfg.Store, log)
 	}
@@ -267,7 +269,7 @@ func (d *Deployer) planDeployment(ctx context.Context, snap *odb.Snapshot, sourc
 		changes = append(changes, config...)
 		p := &res.Packages[i]
 		p.Changed = p.Changed || len(config) > 0
-		p.Warnings = src.UnusedFiles(snap, true)
+		p.Warnings = append(src.UnusedFiles(snap, true), d.generatedWarnings(snap, src)...)
 	}
 	return changes, res, nil
 }

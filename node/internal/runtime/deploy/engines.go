@@ -63,9 +63,12 @@ func AdmitImports(ctx context.Context, sources []Source, admit func(ctx context.
 	return admit(ctx, slices.Max(levels))
 }
 
+// IsOfThisRelease reports whether this release has generated the code of an integration, edited or not.
+func (s Source) IsOfThisRelease() bool { return s.codeMatches(setsLevelThree) }
+
 func (s Source) integrationLevel() int {
 	switch {
-	case s.codeMatches(setsLevelThree):
+	case s.IsOfThisRelease():
 		return 3
 	case s.codeMatches(setsLevelTwo):
 		return 2

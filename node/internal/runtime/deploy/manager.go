@@ -58,6 +58,7 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.modules.engines.configure(snap)
+	m.modules.setUpgraded(!snap.IsUnmigrated())
 	defs := odb.Each[*odb.ServiceSpec](snap)
 	found := make([]*service.Prepared, len(defs))
 	errs := make([]error, len(defs))

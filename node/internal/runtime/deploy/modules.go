@@ -16,15 +16,23 @@ import (
 // modules keeps prepared modules by package name and hash, so that code prepared
 // for a deployment is not prepared again when the registry switches to it.
 type modules struct {
-	engines Engines
-	flight  singleflight.Group
-	mu      sync.Mutex
-	byKey   map[string]*service.Prepared
-	holds   map[string]int // deployments under way that will need the module
+	engines  Engines
+	generate Generator // may be nil
+	flight   singleflight.Group
+	mu       sync.Mutex
+	byKey    map[string]*service.Prepared
+	holds    map[string]int // deployments under way that will need the module
+
+	upgraded   bool                         // every member runs this release
+	deferred   map[string]bool              // the keys of the modules that run their own code until then
+	superseded map[*service.Prepared]string // such modules afterwards, with their keys, until trim releases them
 }
 
-func newModules(engines Engines) *modules {
-	return &modules{engines: engines, byKey: map[string]*service.Prepared{}, holds: map[string]int{}}
+func newModules(engines Engines, generate Generator) *modules {
+	return &modules{
+		engines: engines, generate: generate, byKey: map[string]*service.Prepared{}, holds: map[string]int{},
+		deferred: map[string]bool{}, superseded: map[*service.Prepared]string{},
+	}
 }
 
 func moduleKey(name, hash string) string { return hash + " " + name }
@@ -44,19 +52,32 @@ func (m *modules) get(ctx context.Context, name, hash string, fetch func() (Sour
 		if err != nil {
 			return nil, err
 		}
-		p, err := m.load(ctx, src, hash)
-		if err != nil {
-			return nil, err
+		for {
+			p, deferred, err := m.build(ctx, src, hash)
+			if err != nil || m.add(key, p, deferred) {
+				return p, err
+			}
+			p.Release()
 		}
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		m.byKey[key] = p
-		return p, nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	return v.(*service.Prepared), nil //nolint:forcetypeassert // the function above returns nothing else
+}
+
+// add caches a module, unless the upgrade that it waits for has completed while it was built.
+func (m *modules) add(key string, p *service.Prepared, deferred bool) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if deferred && m.upgraded {
+		return false
+	}
+	m.byKey[key] = p
+	if deferred {
+		m.deferred[key] = true
+	}
+	return true
 }
 
 func (m *modules) loaded(key string) (*service.Prepared, bool) {
@@ -66,26 +87,37 @@ func (m *modules) loaded(key string) (*service.Prepared, bool) {
 	return p, ok
 }
 
+// load returns a module that is not cached.
 func (m *modules) load(ctx context.Context, src Source, hash string) (*service.Prepared, error) {
+	p, _, err := m.build(ctx, src, hash)
+	return p, err
+}
+
+// build is the only place where a source becomes a module. See [modules.toRun] for deferred.
+func (m *modules) build(ctx context.Context, src Source, hash string) (_ *service.Prepared, deferred bool, _ error) {
 	settings, err := src.Check()
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	var raw json.RawMessage
 	if settings != nil {
 		if raw, err = json.Marshal(settings); err != nil {
-			return nil, src.invalid("invalid settings in %s: %w", settingsFile, err)
+			return nil, false, src.invalid("invalid settings in %s: %w", settingsFile, err)
 		}
 	}
-	module, err := m.engines[src.Engine()].Load(ctx, engine.Source{Name: src.Name, Hash: hash, Files: src.storedFiles(), Settings: raw, Stored: src.stored, Quiet: src.quiet})
+	g, deferred, err := m.toRun(src)
 	if err != nil {
-		return nil, err
+		return nil, false, err
+	}
+	module, err := m.engines[src.Engine()].Load(ctx, engine.Source{Name: src.Name, Hash: hash, Files: g.Over(src.storedFiles()), Settings: raw, Stored: src.stored, Quiet: src.quiet})
+	if err != nil {
+		return nil, false, err
 	}
 	p, err := service.Prepare(module)
 	if err != nil {
-		return nil, odb.Errorf(odb.Invalid, "prepare package", src.Name, "%w", err)
+		return nil, false, odb.Errorf(odb.Invalid, "prepare package", src.Name, "%w", err)
 	}
-	return p, nil
+	return p, deferred, nil
 }
 
 // hold keeps trim off a module until the returned function is called.
@@ -110,6 +142,13 @@ func (m *modules) trim(keep map[string]bool) {
 	for key, p := range m.byKey {
 		if !keep[key] && m.holds[key] == 0 {
 			delete(m.byKey, key)
+			delete(m.deferred, key)
+			p.Release()
+		}
+	}
+	for p, key := range m.superseded {
+		if m.holds[key] == 0 {
+			delete(m.superseded, p)
 			p.Release()
 		}
 	}

@@ -79,7 +79,6 @@ func (r *recorder) ledger(preview *IntegrationPreview) map[string]service.Operat
 			return begun, nil
 		},
 		"integration.checkTable":     func(context.Context, *service.Call, json.RawMessage) (any, error) { return "", nil },
-		"integration.notations":      func(context.Context, *service.Call, json.RawMessage) (any, error) { return []any{}, nil },
 		"integration.marked":         func(context.Context, *service.Call, json.RawMessage) (any, error) { return []int{}, nil },
 		"integration.mirror":         func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil }, // a trial removes no rows
 		"integration.hasUnknownMail": func(context.Context, *service.Call, json.RawMessage) (any, error) { return false, nil },

@@ -35,7 +35,7 @@ func rehearsalOperations(snap *odb.Snapshot, reads *responses) map[string]servic
 	for name := range ledger {
 		chosen[name] = firstWrite
 	}
-	for _, name := range []string{"integration.checkTable", "integration.notations", "integration.hasUnknownMail"} {
+	for _, name := range []string{"integration.checkTable", "integration.hasUnknownMail"} {
 		chosen[name] = unchanged(ledger[name])
 	}
 	for name, op := range state.DefinitionOperations(snap) {

@@ -81,6 +81,9 @@ func open(t *testing.T, nodes int) (*cluster, *adoption.Manager) {
 	}
 	must(c.Apply(t.Context(), odb.ChangeSet{Changes: changes}))(t)
 	return c, &adoption.Manager{
+		Integrations: func(context.Context, *odb.Snapshot, func(adoption.Setting) bool) ([]adoption.Setting, error) {
+			return nil, nil
+		},
 		Node: "n1", Store: c, Cursors: c, Announce: func(int64) {}, Log: slog.New(slog.DiscardHandler),
 		Running: func() *odb.Snapshot { return adoption.BeforeMigration(c.load(t)) },
 		Upgraded: func(context.Context) error {

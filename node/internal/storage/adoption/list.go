@@ -45,7 +45,7 @@ func (m *Manager) readList(ctx context.Context) (map[string]string, error) {
 	}
 }
 
-// decidablePins is [Manager.readList], but empty until the migration is complete, because it would restore a pin
+// decidablePins is [Manager.readList], but nil until the migration is complete, because it would restore a pin
 // that a user has removed.
 func (m *Manager) decidablePins(ctx context.Context) (map[string]string, error) {
 	if done, err := m.IsMigrated(ctx); !done || err != nil {
@@ -69,6 +69,10 @@ func (m *Manager) list(ctx context.Context, fence odb.Lease, keys []string) erro
 			entries = append(entries, odb.CursorEntry{Key: key, Value: []byte(undecided)})
 		}
 	}
+	return m.write(ctx, fence, entries)
+}
+
+func (m *Manager) write(ctx context.Context, fence odb.Lease, entries []odb.CursorEntry) error {
 	for page := range slices.Chunk(entries, listPage) {
 		if err := record.PinnedSettings.Write(ctx, m.Cursors, fence, page...); err != nil {
 			return fmt.Errorf("list the pinned settings: %w", err)
@@ -79,7 +83,9 @@ func (m *Manager) list(ctx context.Context, fence odb.Lease, keys []string) erro
 
 // Keep records that a pin stays, which removes it from [Manager.Undecided].
 func (m *Manager) Keep(ctx context.Context, s Setting) error {
-	return record.WithLock(ctx, m.lock(), func(fence odb.Lease) error {
-		return record.PinnedSettings.Write(ctx, m.Cursors, fence, odb.CursorEntry{Key: keyOf(s.Definition, s.Code), Value: []byte(kept)})
-	})
+	var entries []odb.CursorEntry
+	for _, d := range append([]odb.Definition{s.Definition}, s.Further...) {
+		entries = append(entries, odb.CursorEntry{Key: keyOf(d, s.Code), Value: []byte(kept)})
+	}
+	return record.WithLock(ctx, m.lock(), func(fence odb.Lease) error { return m.write(ctx, fence, entries) })
 }

@@ -33,6 +33,8 @@ type Manager struct {
 	Upgraded func(context.Context) error
 	// Running returns the node's active configuration.
 	Running func() *odb.Snapshot
+	// Integrations returns the settings of integrations, without those for which isKept is true.
+	Integrations func(ctx context.Context, snap *odb.Snapshot, isKept func(Setting) bool) ([]Setting, error)
 	// Announce notifies all nodes of a revision.
 	Announce func(revision int64)
 	Log      *slog.Logger
@@ -77,7 +79,7 @@ func (m *Manager) Storable(ctx context.Context, changes []odb.Change) ([]odb.Cha
 	return ForPreviousRelease(snap, changes), nil
 }
 
-// Undecided returns the pins that no user has decided to keep, and the definitions that break a rule.
+// Undecided returns the pins and integrations that no user has decided to keep, and the definitions that break a rule.
 func (m *Manager) Undecided(ctx context.Context, snap *odb.Snapshot) ([]Setting, error) {
 	in, err := m.configurationOf(ctx, snap)
 	if err != nil {
@@ -95,7 +97,12 @@ func (m *Manager) Undecided(ctx context.Context, snap *odb.Snapshot) ([]Setting,
 			}
 		}
 	}
-	return append(all, brokenRules(in)...), nil
+	all = append(all, brokenRules(in)...)
+	if listed == nil { // until the migration, integrations run as before
+		return all, nil
+	}
+	ofIntegrations, err := m.Integrations(ctx, snap, func(s Setting) bool { return listed[keyOf(s.Definition, s.Code)] == kept })
+	return append(all, ofIntegrations...), err
 }
 
 // RetainPins adds to documents the pins of snap whose fields they omit. It also repeats its rewrites

@@ -21,6 +21,14 @@ type Setting struct {
 	Safe       string // the JSON value that ends the risk; empty if only the user knows it
 	Pinned     bool   // it may stay; otherwise, the definition breaks a rule
 	Other      string // the channel that has the same address
+
+	Integrations []string         // those that it concerns; Definition is then the service of the first
+	Further      []odb.Definition // the services of the others, for which a decision also holds
+}
+
+// Concerns reports whether a decision about a definition decides the setting.
+func (s Setting) Concerns(d odb.Definition) bool {
+	return s.Definition.ID == d.ID || slices.ContainsFunc(s.Further, func(other odb.Definition) bool { return other.ID == d.ID })
 }
 
 // Adopted returns the definition's spec with the safe value. The result is not canonical.

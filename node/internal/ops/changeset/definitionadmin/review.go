@@ -24,7 +24,7 @@ func (h Handlers) reviewSetting(c *endpoint.Call, in definitions.ReviewSettingIn
 	if err != nil {
 		return api.Written{}, err
 	}
-	i := slices.IndexFunc(undecided, func(s adoption.Setting) bool { return s.Definition.ID == def.ID })
+	i := slices.IndexFunc(undecided, func(s adoption.Setting) bool { return s.Concerns(def) })
 	if i < 0 {
 		return api.Written{}, conflict(def, "%s has no setting to review; another user may have decided it", def.Key())
 	}
@@ -36,6 +36,9 @@ func (h Handlers) reviewSetting(c *endpoint.Call, in definitions.ReviewSettingIn
 
 func (h Handlers) adopt(c *endpoint.Call, s adoption.Setting) (api.Written, error) {
 	def := s.Definition
+	if s.Integrations != nil {
+		return api.Written{}, odb.Errorf(odb.Invalid, "review", def.Key(), "there is no value to adopt: %s", s.Reason)
+	}
 	if s.Safe == "" {
 		return api.Written{}, odb.Errorf(odb.Invalid, "review", def.Key(), "the safe value of %s is not known; set that field in the definition", s.Field)
 	}

@@ -29,6 +29,7 @@ type Handlers struct {
 type Deployer interface {
 	deployment.Deployer
 	Test(ctx context.Context, p deploy.Source, filter string, timeout time.Duration) (engine.TestReport, error)
+	GeneratedFiles(stored deploy.Source) map[string][]byte
 	Activate(ctx context.Context, hash string, actor odb.Actor, reason string) (deploy.Result, error)
 }
 

@@ -183,6 +183,10 @@ func (h Handlers) showSource(c *endpoint.Call, in services.ShowSourceInput) (api
 		}
 	}
 	slices.Sort(out.Withheld)
+	out.Generated = map[string]api.File{}
+	for path, content := range h.Deployer.GeneratedFiles(src) {
+		out.Generated[path] = api.NewFile(content)
+	}
 	return out, nil
 }
 

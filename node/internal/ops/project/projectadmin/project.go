@@ -94,7 +94,7 @@ func (h Handlers) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanR
 			}
 			item.Files = differ.Files(before, p.Source.Files)
 		}
-		item.Warnings = deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, p.UnusedFiles(after), h.Changes.Code.Warnings(after, services, waiting)))
+		item.Warnings = deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, p.UnusedFiles(after), p.Differences(after), h.Changes.Code.Warnings(after, services, waiting)))
 		out.Packages = append(out.Packages, item)
 	}
 	return out, nil
@@ -140,8 +140,9 @@ func (h Handlers) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.Appl
 	for _, r := range result.Packages {
 		code.Named(r.Package).Warnings = r.Warnings
 	}
+	after := promote.After(p.snap, p.Planned)
 	for _, pkg := range code {
-		warnings := slices.Concat(pkg.Warnings, pkg.UnusedFiles(p.snap), h.Changes.Code.Warnings(c.Env.Running(), h.Changes.Code.RunningServices(pkg.Services), waiting))
+		warnings := slices.Concat(pkg.Warnings, pkg.UnusedFiles(p.snap), pkg.Differences(after), h.Changes.Code.Warnings(c.Env.Running(), h.Changes.Code.RunningServices(pkg.Services), waiting))
 		p.out.Packages = append(p.out.Packages, api.DeployedPackage{
 			Package: pkg.Name, Hash: pkg.Hash, Services: pkg.Services, Changed: pkg.Changed, Warnings: deployment.MessagesOf(pkg.Name, warnings),
 		})

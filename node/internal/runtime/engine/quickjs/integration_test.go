@@ -96,7 +96,6 @@ func newWorld(t *testing.T) *world {
 			return w.operate(name, gjson.Parse(string(raw))), nil
 		}
 	}
-	ops["integration.notations"] = func(context.Context, *service.Call, json.RawMessage) (any, error) { return []any{}, nil }
 	w.node = newNode(t, quickjs.Config{}, ops)
 	w.deploy(source(integrations))
 	w.reset()

@@ -64,7 +64,6 @@ func newTableLoad(t *testing.T) *tableLoad {
 			return l.operate(name, string(raw))
 		}
 	}
-	ops["integration.notations"] = func(context.Context, *service.Call, json.RawMessage) (any, error) { return []any{}, nil }
 	ops["sql.dialect"] = func(context.Context, *service.Call, json.RawMessage) (any, error) {
 		return map[string]any{"dialect": "postgres", "fake": true}, nil
 	}

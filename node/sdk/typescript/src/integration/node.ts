@@ -75,9 +75,6 @@ export const dialectOf = (connection: string): string => (host("sql.dialect", { 
 /** Reports whether a package's test stands in for the database, which then has no catalog. */
 export const isFakeDatabase = (connection: string): boolean => (host("sql.dialect", { connection }) as { fake?: boolean }).fake === true;
 
-/** Returns the columns that the running package's integration.yaml reads as numbers or dates. */
-export const declaredNotations = (): ColumnNotation[] => (host("integration.notations", {}) as ColumnNotation[] | null) ?? [];
-
 /** Consecutive members of one group. A large group does not fit into memory. */
 export interface GroupPart {
   /** The index in the batch after its last member. */

@@ -2,7 +2,6 @@
 // both, and be stored with the wrong meaning.
 import { excerpt } from "./convertpaths";
 import { Invalid } from "./errors";
-import { declaredNotations } from "./node";
 import type { Data, RunInfo } from "./types";
 
 /** A field of the source that is read as a number or date. */
@@ -67,11 +66,9 @@ function describe(conflicts: Conflict[], unit?: string): string {
   }).join("; ");
 }
 
-/** Returns the check of some columns. Code from earlier releases lists none, so the node then derives them. */
-export function notationCheck(listed: readonly ColumnNotation[] | undefined): NotationCheck {
-  let columns = listed;
+/** Returns the check of some columns. */
+export function notationCheck(columns: readonly ColumnNotation[] = []): NotationCheck {
   return (run, input, name) => {
-    columns ??= declaredNotations();
     const mismatch = columns.length === 0 ? null : run.records.checkNotation(input, columns);
     if (mismatch === null) return;
     const subject = (mismatch.file ?? name) || "the input";

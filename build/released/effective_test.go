@@ -1,0 +1,44 @@
+package released_test
+
+import (
+	"fmt"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+	definitionwire "signalbox.internal/node/wire/definitions"
+	"signalbox.internal/node/wire/todo"
+)
+
+// awaitGeneratedCode waits until integrations run other code than their stored one, or expects that they do not.
+func awaitGeneratedCode(t *testing.T, n *nodetest.Node, want bool, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		testkit.Succeeds(t, func() error {
+			source, err := n.API.Source(t.Context(), name+".run", "")
+			if got := len(source.Generated) > 0; err == nil && got != want {
+				return fmt.Errorf("%s runs other code than its stored one: %t, want %t", name, got, want)
+			}
+			return err
+		})
+	}
+}
+
+// checkEffectiveCode expects the unedited samples to run from their YAML, and the to-do list to name the others.
+func checkEffectiveCode(t *testing.T, n *nodetest.Node, v variant) {
+	t.Helper()
+	awaitGeneratedCode(t, n, !v.redeployed, "accounts", "adt", "catalog", "ledger", "prices", "sensors", "sites", "stock", "zones")
+	awaitGeneratedCode(t, n, false, editedIntegration)
+	if item := awaitTodo(t, n, todo.KindSetting, editedIntegration+".run"); item.Reason != todo.SettingEditedCode {
+		t.Errorf("the item of the edited integration is %+v", item)
+	}
+	if v.redeployed {
+		return
+	}
+	if item := awaitTodo(t, n, todo.KindSetting, "stock.run"); item.Reason != todo.SettingEmptyRetains {
+		t.Errorf("the item of the upsert is %+v", item)
+	}
+	_, err := client.Call(t.Context(), n.API, definitionwire.ReviewSetting, definitionwire.ReviewSettingInput{Kind: "service", Name: "stock.run"})
+	must(t, err)
+}

@@ -1,0 +1,94 @@
+// Package effective decides which code an integration's package runs: that of its integration.yaml, or its own.
+// It changes no file, and performs no I/O.
+package effective
+
+import (
+	"bytes"
+	"slices"
+
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/odb"
+)
+
+// runtimeFiles are the generated files that a node runs. An edited test does not make a package edited.
+var runtimeFiles = []string{generate.IntegrationFile, generate.MainFile}
+
+const editedWarning = "changes of this file and corrections of the builder do not reach the package, because its code was edited; " +
+	"to run the file instead of that code, use signalbox generate --force"
+
+// Code returns what a package runs instead of its own code. Its Files are nil if the package is no integration, if it
+// was edited, or if its integration.yaml has Errors.
+func Code(files map[string][]byte) deploy.Generated {
+	text := files[model.File]
+	if text == nil || files[generate.IntegrationFile] == nil {
+		return deploy.Generated{}
+	}
+	m, err := generate.Parse(text)
+	var result generate.Result
+	if err == nil {
+		result = generate.Generate(m)
+	}
+	isCurrent := !slices.ContainsFunc(runtimeFiles, func(path string) bool { return stampOf(files[path]) != stampOf([]byte(result.Files[path])) })
+	switch {
+	case IsEdited(files) && isCurrent:
+		return deploy.Generated{}
+	case IsEdited(files):
+		return deploy.Generated{Warnings: []engine.Message{{File: model.File, Text: editedWarning}}}
+	case err != nil:
+		return deploy.Generated{Errors: []engine.Message{{Text: err.Error()}}}
+	}
+	errs, warnings := messagesOf(text, result.Problems)
+	if len(errs) == 0 {
+		errs = triggerErrors(files, m, result)
+	}
+	if len(errs) > 0 {
+		return deploy.Generated{Errors: errs}
+	}
+	if isCurrent { // generate or the editor has shown them
+		warnings = nil
+	}
+	return deploy.Generated{
+		Files: replacements(files, result), Warnings: warnings,
+		Differences: func(snap *odb.Snapshot) []engine.Message { return differences(snap, result) },
+	}
+}
+
+// IsEdited reports whether code that a node runs was changed or removed manually.
+func IsEdited(files map[string][]byte) bool {
+	return slices.ContainsFunc(runtimeFiles, func(path string) bool { return !generate.Intact(string(files[path])) })
+}
+
+// stampOf returns the first line of a generated file, which identifies its content before any edit.
+func stampOf(file []byte) string {
+	line, _, _ := bytes.Cut(file, []byte("\n"))
+	return string(bytes.Trim(line, "\r\ufeff"))
+}
+
+// replacements omits a test that was edited or removed.
+func replacements(files map[string][]byte, result generate.Result) map[string][]byte {
+	code := map[string][]byte{}
+	for _, path := range generate.CodeFiles {
+		if generate.Intact(string(files[path])) {
+			code[path] = []byte(result.Files[path])
+		}
+	}
+	return code
+}
+
+func messagesOf(text []byte, problems []model.Problem) (errs, warnings []engine.Message) {
+	if len(problems) == 0 {
+		return nil, nil
+	}
+	for i, line := range generate.Lines(text, problems) {
+		message := engine.Message{File: model.File, Line: line, Column: 1, Text: problems[i].At + ": " + problems[i].Message}
+		if problems[i].Warning {
+			warnings = append(warnings, message)
+		} else {
+			errs = append(errs, message)
+		}
+	}
+	return errs, warnings
+}
