@@ -4037,6 +4037,8 @@ export interface Source {
   files: Record<string, File>;
   /** paths of the files that are omitted because they can contain passwords */
   withheld?: string[];
+  /** the code of integration.yaml, if the node runs it instead of these files; the lines in errors refer to it */
+  generated?: Record<string, File>;
 }
 
 /** RollbackService asks for an earlier version of the package that a service is in. */
@@ -6166,7 +6168,7 @@ export interface IntegrationSummary {
   remembers?: boolean;
   /** a target removes the rows that a complete input lacks */
   mirrors?: boolean;
-  /** the mapper of an earlier release generated it, so it lacks corrections and counts */
+  /** it has no integration.yaml and counts no records, because the former mapper generated it */
   outdated?: boolean;
   /** its generated code was changed manually */
   edited?: boolean;
@@ -6961,6 +6963,8 @@ export interface TodoSetting {
   adoptable?: boolean;
   /** address_in_use: the channel that has the address */
   other?: string;
+  /** the integrations that it concerns; the subject is the service of the first */
+  integrations?: string[];
 }
 
 /** TodoRun is a run of the item's workflow. */
