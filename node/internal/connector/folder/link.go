@@ -304,36 +304,3 @@ func (l *link) MakeFolder(ctx context.Context, name string) error {
 	name = diskName(name)
 	return l.use(ctx, name, func(r *os.Root) error { return makeFolder(r, name) })
 }
-
-// makeFolder makes a folder with the rights of the one that it is in.
-func makeFolder(r *os.Root, name string) error {
-	if info, err := r.Stat(name); err == nil {
-		if !info.IsDir() {
-			return errNoFolder
-		}
-		return nil
-	}
-	parent := path.Dir(name)
-	if parent != name { // the root cannot be created; the next call reports its error
-		if err := makeFolder(r, parent); err != nil {
-			return err
-		}
-	}
-	above, err := r.Stat(parent)
-	if err != nil {
-		return err
-	}
-	err = r.Mkdir(name, 0o700)
-	if errors.Is(err, fs.ErrExist) {
-		return nil // somebody else was faster
-	}
-	if err != nil {
-		return err
-	}
-	inheritGroup(r, name, above)
-	rights := above.Mode().Perm() | 0o700
-	if r.Chmod(name, rights|above.Mode()&fs.ModeSetgid) != nil { // systemd may forbid that bit
-		_ = r.Chmod(name, rights) // some network disks have no rights at all
-	}
-	return nil
-}
