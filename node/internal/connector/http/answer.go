@@ -35,6 +35,7 @@ type response struct {
 	Blob   *service.Blob // the body instead of Body
 
 	redirects []redirect // that led to it
+	anonymous bool       // it is from another origin, which has received no credentials
 	unframed  bool       // only the closed connection has marked the end of Blob
 }
 
@@ -43,9 +44,12 @@ type response struct {
 func (h *link) read(ctx context.Context, r *http.Response, into *service.Blobs) (response, error) {
 	limit := int64(h.spec.MaxAnswer)
 	tooLarge := fmt.Errorf("%w: more than %s (the connection's max_answer)", errTooLarge, h.spec.MaxAnswer)
-	answer := response{Status: r.StatusCode, Header: r.Header, redirects: h.redirectsOf(r)}
+	answer := response{Status: r.StatusCode, Header: r.Header, redirects: h.redirectsOf(r), anonymous: leftOrigin(r.Request)}
 	if r.ContentLength > limit && r.Request.Method != http.MethodHead {
 		return answer, tooLarge
+	}
+	if into != nil {
+		retainGzipFile(r)
 	}
 	// A compressed body has its own end mark.
 	answer.unframed = into != nil && r.ProtoMajor == 1 && r.ContentLength < 0 && len(r.TransferEncoding) == 0 && !r.Uncompressed && contentCoding(r.Header) == ""
@@ -175,6 +179,9 @@ func decodeText(body []byte, label string) (string, bool) {
 func reason(err error) string {
 	if u, ok := errors.AsType[*url.Error](err); ok {
 		err = u.Err
+	}
+	if strings.HasPrefix(err.Error(), "failed to parse Location header") { // net/http quotes it, and exports no type
+		return "the server redirects to an invalid URL"
 	}
 	return err.Error()
 }

@@ -92,13 +92,18 @@ func observeUpload(r *http.Request, timeout *progress.Timeout) {
 	}
 }
 
-// spool stores a response body of at most limit bytes as a blob.
-func spool(ctx context.Context, r *http.Response, into *service.Blobs, limit int64) (*service.Blob, error) {
+// fileName returns the name that a response gives its content, or "".
+func fileName(r *http.Response) string {
 	name := service.FileNameOf(r.Header.Get("Content-Disposition"))
 	if last := path.Base(r.Request.URL.Path); name == "" && service.TypeOfName(last) != "" {
-		name = service.CleanFileName(last)
+		return service.CleanFileName(last)
 	}
-	blob, err := into.Write(r.Header.Get("Content-Type"), name, func(w io.Writer) error {
+	return name
+}
+
+// spool stores a response body of at most limit bytes as a blob.
+func spool(ctx context.Context, r *http.Response, into *service.Blobs, limit int64) (*service.Blob, error) {
+	blob, err := into.Write(r.Header.Get("Content-Type"), fileName(r), func(w io.Writer) error {
 		n, err := service.Copy(ctx, w, io.LimitReader(r.Body, limit+1))
 		if n > limit {
 			return errTooLarge

@@ -11,11 +11,11 @@ import (
 	"strings"
 )
 
-// decompress decodes the content codings that net/http does not. Some servers use them although
+// decompress decodes the content codings that net/http has not. Some servers use deflate although
 // the request accepts only gzip. A range of a compressed body cannot be decoded.
 func decompress(r *http.Response) error {
 	coding := contentCoding(r.Header)
-	if coding != "deflate" && coding != "x-gzip" || r.StatusCode == http.StatusPartialContent {
+	if coding != "deflate" && !isGzip(coding) || r.StatusCode == http.StatusPartialContent {
 		return nil
 	}
 	source := bufio.NewReader(r.Body)
@@ -26,7 +26,7 @@ func decompress(r *http.Response) error {
 		return nil
 	case err != nil:
 		return err
-	case coding == "x-gzip":
+	case isGzip(coding):
 		plain, err = gzip.NewReader(source)
 	case head[0]&0x0f == 8 && (int(head[0])<<8|int(head[1]))%31 == 0: // RFC 1950
 		plain, err = zlib.NewReader(source)
@@ -41,6 +41,8 @@ func decompress(r *http.Response) error {
 	r.Header.Del("Content-Length")
 	return nil
 }
+
+func isGzip(coding string) bool { return coding == "gzip" || coding == "x-gzip" }
 
 // contentCoding returns the Content-Encoding in lowercase, or "" if it leaves the body unchanged.
 func contentCoding(h http.Header) string {

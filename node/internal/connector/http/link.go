@@ -22,6 +22,8 @@ import (
 
 const fairTime = time.Second // a caller that leaves the far side less time proves nothing
 
+const userAgent = "signalbox"
+
 // link is the client of one HTTP definition.
 type link struct {
 	name      string
@@ -47,7 +49,7 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 		return nil, err
 	}
 	base.keepSlashes = spec.KeepSlashes
-	h := &link{name: host.Name(), spec: spec, base: base, header: http.Header{"User-Agent": {"signalbox"}}, breaker: newBreaker(spec.Breaker), token: host.Token}
+	h := &link{name: host.Name(), spec: spec, base: base, header: http.Header{"User-Agent": {userAgent}}, breaker: newBreaker(spec.Breaker), token: host.Token}
 	headers, query, hidden, err := spec.Open(host.Secret)
 	if err != nil {
 		return nil, fmt.Errorf("read the credentials: %w", err)
@@ -81,7 +83,9 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 	if spec.Cookies {
 		h.cookies = newJar()
 	}
-	h.transport, err = newTransport(spec, host)
+	if h.transport, err = newTransport(spec, host); err == nil && spec.FollowRedirect {
+		h.transport, err = newOriginGuard(spec, host, h.transport)
+	}
 	return h, err
 }
 
@@ -117,7 +121,7 @@ func (h *link) try(ctx context.Context, p plan) attempt {
 	start := time.Now()
 	a := h.sendAuthorized(ctx, p)
 	done(h.verdict(ctx, a, time.Since(start)))
-	if a.err == nil {
+	if a.err == nil && !a.answer.anonymous {
 		h.credentials.call(a.answer.Status)
 	}
 	return a

@@ -383,7 +383,7 @@ func TestRedirects(t *testing.T) {
 		t.Errorf("followed: %+v", e)
 	}
 	for _, path := range []string{"/other", "/host"} {
-		if got := b.request(`,"path":"` + path + `"`); !strings.Contains(got, `"status":302`) {
+		if got := b.request(`,"text":"content","path":"` + path + `"`); !strings.Contains(got, `"status":302`) {
 			t.Errorf("%s: %s", path, got)
 		}
 	}

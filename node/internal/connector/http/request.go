@@ -68,6 +68,7 @@ type plan struct {
 
 	lossIsFinal bool // although safe, it is not repeated if its response is lost
 	keepMethod  bool
+	onlyFetches bool           // it is a call that delivers nothing, so another origin can respond to it
 	cookies     http.CookieJar // nil sends no stored cookies
 	deliveryID  string         // of a signed request, in every attempt
 }
@@ -129,6 +130,7 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 		target, template := r.describe(ctx, h.base, p.method)
 		trace.SetTargetWithTemplate(ctx, target, template)
 	}
+	p.onlyFetches = readOnly(p.method) && r.Body == nil && r.Stream == nil && p.header.Get("Idempotency-Key") == ""
 	p.safe = r.Idempotent || slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
 	p.lossIsFinal = r.InOnce && r.Retry != retryKeyed
 	if r.Retry == retryKeyed && !p.safe {
@@ -176,6 +178,9 @@ func (h *link) request(ctx context.Context, p plan, trace *attemptTrace) (*http.
 		setStream(r, p.stream)
 	}
 	r.Header, r.Host = p.header.Clone(), p.host
+	if p.spool != nil && p.method != http.MethodHead && r.Header.Get("Range") == "" {
+		r.Header.Set("Accept-Encoding", "gzip") // otherwise net/http also decompresses a gzip file
+	}
 	if action, ok := r.Header["Soapaction"]; ok {
 		delete(r.Header, "Soapaction")
 		r.Header["SOAPAction"] = action //nolint:staticcheck // some servers match this name case-sensitively

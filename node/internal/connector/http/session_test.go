@@ -71,7 +71,7 @@ func TestRedirectsRevealNoCredential(t *testing.T) {
 	}).URL
 	b.Put(connectortest.Specs{"crm": connectortest.HTTPSpec(url, `,"follow_redirects":true,"cookies":true,"query":{"api_key":{"ref":"env:KEY"}}`)})
 	b.wantOutcome(`,"path":"/items"`, `"location":"/items/?api_key=•••"`)
-	b.wantOutcome(`,"path":"/away"`, `{"status":307`)
+	b.wantOutcome(`,"path":"/away","method":"POST"`, `{"status":307`)
 	b.wantOutcome(`,"path":"`+other+`"`, "not below the connection's URL")
 	b.Refused("soap.call", `{"connection":"crm","xml":"<a/>"}`, service.CodeOutgoing, `it redirects to "/login",`)
 }

@@ -1,6 +1,7 @@
 package http
 
 import (
+	"crypto/tls"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -27,23 +28,24 @@ func newTransport(spec *odb.OutgoingSpec, host connector.Host) (transport, error
 	if err != nil {
 		return nil, err
 	}
-	newPool := func(http2 *http.HTTP2Config) (*http.Transport, error) {
-		pool := httptransport.New(httptransport.Config{
-			Dial: host.Dial, TLS: tlsConfig.Clone(), Timeout: spec.ConnectTimeout.Std(), HTTP2: http2, MaxHeaderBytes: maxAnswerHeaders,
-			// As many wait for the next call as were used: to open one costs more than a call.
-			MaxConns: mostConnections, MaxIdle: mostConnections, IdleTimeout: 90 * time.Second,
-		})
-		return pool, host.UseProxy(pool)
-	}
-	http1, err := newPool(nil)
+	http1, err := newPool(spec, host, tlsConfig, nil)
 	if err != nil {
 		return nil, err
 	}
 	if credentials := host.NTLM(); credentials != nil {
 		return newNTLM(host, http1, credentials), nil
 	}
-	preferred, err := newPool(signsOfLife(spec))
+	preferred, err := newPool(spec, host, tlsConfig, signsOfLife(spec))
 	return &pools{preferred: preferred, http1: http1}, err
+}
+
+func newPool(spec *odb.OutgoingSpec, host connector.Host, tlsConfig *tls.Config, http2 *http.HTTP2Config) (*http.Transport, error) {
+	pool := httptransport.New(httptransport.Config{
+		Dial: host.Dial, TLS: tlsConfig.Clone(), Timeout: spec.ConnectTimeout.Std(), HTTP2: http2, MaxHeaderBytes: maxAnswerHeaders,
+		// As many wait for the next call as were used: to open one costs more than a call.
+		MaxConns: mostConnections, MaxIdle: mostConnections, IdleTimeout: 90 * time.Second,
+	})
+	return pool, host.UseProxy(pool)
 }
 
 // pools uses HTTP/2 where it is available, until the server demands HTTP/1.1. Servers do that when
