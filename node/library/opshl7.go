@@ -71,9 +71,12 @@ func hl7Set(_ context.Context, a *arguments) (any, error) {
 }
 
 func hl7Bytes(_ context.Context, a *arguments) (any, error) {
-	m := a.hl7Message(hl7.Parse)
+	m, declares := a.hl7Message(hl7.Parse), a.flag("declare_charset", false)
 	if err := a.done(); err != nil {
 		return nil, err
+	}
+	if declares {
+		m = m.WithCharset("")
 	}
 	data, err := m.Bytes()
 	return base64.StdEncoding.EncodeToString(data), err

@@ -768,6 +768,8 @@ type SOAPResponse struct {
 type TCPHl7Args struct {
 	// The message, parsed or as text. MSH-10 must identify it.
 	Message any `json:"message"`
+	// Name the character set in MSH-18, if that is empty and the message is not ASCII.
+	DeclareCharset bool `json:"declare_charset,omitempty"`
 }
 
 // TCPAcknowledgement is used in the results of tcp operations.

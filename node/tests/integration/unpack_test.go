@@ -52,9 +52,9 @@ func TestUnpack(t *testing.T) {
 	s := newSite(t)
 	s.deploy("unpack")
 	s.drop("a.zip", archiveOf(t, "x.pdf", "same", "one/x.pdf", "same", `two\x.PDF`, "2", "empty/", "", "../../up.txt", "up", "/root.txt", "", `C:\t?.txt`, "c",
-		"aux/.git/end./n.txt", "n", "M\x81ller.pdf", "cp437", "__MACOSX/._x.pdf", "mac", "secret.doc", "other"))
+		"aux/.git/end./n.txt", "n", "Müller.pdf", "utf8", "__MACOSX/._x.pdf", "mac", "secret.doc", "other"))
 	s.done(8, 0, 0)
-	s.equal("files", s.takeTree(), "[C_/a-t_.txt=c _aux/_.git/end._/a-n.txt=n a-Müller.pdf=cp437 a-root.txt= a-up.txt=up a-x.pdf=same one/a-x.pdf=same two/a-x.PDF=2]")
+	s.equal("files", s.takeTree(), "[C_/a-t_.txt=c _aux/_.git/end._/a-n.txt=n a-Müller.pdf=utf8 a-root.txt= a-up.txt=up a-x.pdf=same one/a-x.pdf=same two/a-x.PDF=2]")
 
 	many := make([]string, 0, 10_002)
 	for i := range 5001 {

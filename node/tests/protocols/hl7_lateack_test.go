@@ -68,14 +68,45 @@ export const both = service({ name: "both.relay", handle(ctx, message: any) {
 func TestLateRejectionOfATarget(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	n := nodetest.Start(t, nodetest.Options{})
-	lab, archive := newByteReceiver(t, n, "lab", ""), newByteReceiver(t, n, "archive", "")
-	lab.plan(replyLateAE)
-	const message = "MSH|^~\\&|||||||ADT^A01|M1|P|2.5|||AL|AL\rPID|1||\r"
-	p := dial(t, saveRelay(t, n, "adt", ", async: true", "{name: archive, connection: archive, hl7: {}}, {name: lab, connection: lab, hl7: {}}"))
-	p.send(mllpFrame(message))
-	archive.expect(message)
-	resend(t, n, onlyUnresolved(t, n), "done")
-	lab.expect(message, message)
-	archive.expect()
+	forBothDeliveries(t, func(t *testing.T, n *nodetest.Node, settings string) {
+		lab, archive := newByteReceiver(t, n, "lab", ""), newByteReceiver(t, n, "archive", "")
+		lab.plan(replyLateAE)
+		message := enhancedMessage("M1")
+		p := dial(t, saveRelay(t, n, "adt", ", async: true", "{name: archive, connection: archive, hl7: {}}, {name: lab, connection: lab, "+settings+"}"))
+		p.send(mllpFrame(message))
+		archive.expect(message)
+		resend(t, n, onlyUnresolved(t, n), "done")
+		lab.expect(message, message)
+		archive.expect()
+	})
+}
+
+func TestNoMessageOvertakesACommitError(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	forBothDeliveries(t, func(t *testing.T, n *nodetest.Node, settings string) {
+		lab := newByteReceiver(t, n, "lab", "")
+		lab.plan("CE", "CA", "CA")
+		first, second := enhancedMessage("M1"), enhancedMessage("M2")
+		p := dial(t, saveRelay(t, n, "adt", ", async: true", "{name: lab, connection: lab, "+settings+"}"))
+		p.send(mllpFrame(first) + mllpFrame(second))
+		lab.expect(first, first, second)
+		unresolvedMessages(t, n, 0)
+	})
+}
+
+// enhancedMessage requests both acknowledgements.
+func enhancedMessage(id string) string {
+	return "MSH|^~\\&|||||||ADT^A01|" + id + "|P|2.5|||AL|AL\rPID|1||\r"
+}
+
+// forBothDeliveries runs a test with the settings of an HL7 target without and with a queue.
+func forBothDeliveries(t *testing.T, test func(t *testing.T, n *nodetest.Node, settings string)) {
+	t.Helper()
+	for name, settings := range map[string]string{"direct": "hl7: {}", "queued": "hl7: {}, queue: true"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, nodetest.Start(t, nodetest.Options{}), settings)
+		})
+	}
 }

@@ -78,7 +78,7 @@ func TestHL7TargetFiles(t *testing.T) {
 	lab := newByteReceiver(t, n, "lab", "")
 	received, patched := patchedMessages()
 	second := func(message string) string { return strings.Replace(message, "|1|P|", "|4|P|", 1) }
-	lab.plan("", "CE")
+	lab.plan("", "CR")
 	saveFileImport(t, n, "hl7", `{name: one, connection: out, file: {name: "{MSH-10}.hl7", format: hl7, per: record}},
 		{name: lab, connection: lab, hl7: {drop: [NK1]}, `+labPatches+`},
 		{name: all, connection: out, file: {name: all.hl7, format: hl7, drop: [NK1]}, `+labPatches+`}`, received[0]+second(received[0])+received[2])

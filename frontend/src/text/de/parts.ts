@@ -34,6 +34,7 @@ export const parts = {
   'parts.setting.driver': 'Datenbank',
   'parts.setting.each': 'Für jedes Element von',
   'parts.setting.entries': 'Dateien im Archiv',
+  'parts.setting.entry_charset': 'Codepage der Namen in einem Zip-Archiv',
   'parts.setting.example': 'Beispiel',
   'parts.setting.fields': 'Reihenfolge der Felder',
   'parts.setting.filter': 'Bedingung',

@@ -250,6 +250,7 @@ export const builder = {
   'builder.reading.dropped': 'Outside this list, and no longer mapped: {fields}. To include them, clear the list here, and choose it in the target under “One result for each”.',
   'builder.reading.empty': 'If there are no records',
   'builder.reading.entries': 'Files in a zip archive',
+  'builder.reading.entryCharset': 'Code page of names in a zip archive',
   'builder.reading.firstSheet': 'The only one with data',
   'builder.reading.footer': 'Footer starts with',
   'builder.reading.format': 'Format',

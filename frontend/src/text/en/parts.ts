@@ -33,6 +33,7 @@ export const parts = {
   'parts.setting.driver': 'Database',
   'parts.setting.each': 'For each element of',
   'parts.setting.entries': 'Files in the archive',
+  'parts.setting.entry_charset': 'Code page of names in a zip archive',
   'parts.setting.example': 'Example',
   'parts.setting.fields': 'Order of the fields',
   'parts.setting.filter': 'Condition',

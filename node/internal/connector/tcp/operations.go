@@ -96,6 +96,8 @@ type hl7Args struct {
 	connector.On
 	Message json.RawMessage `json:"message" required:"true" help:"The message, parsed or as text. MSH-10 must identify it."`
 
+	DeclareCharset bool `json:"declare_charset" help:"Name the character set in MSH-18, if that is empty and the message is not ASCII."`
+
 	message hl7.Message
 }
 
@@ -109,6 +111,14 @@ func (a *hl7Args) Read(operation string) (err error) {
 		return connector.WrongArgs(operation, a.Connection, err)
 	}
 	return nil
+}
+
+// declareCharset also changes the argument, which a late rejection stores for its resend.
+func (a *hl7Args) declareCharset(fallback string) {
+	if m := a.message.WithCharset(fallback); textAt(m, "MSH-18") != textAt(a.message, "MSH-18") {
+		a.message = m
+		a.Message, _ = m.MarshalJSON() // every parsed message has a JSON form
+	}
 }
 
 // readMessage accepts a parsed message, or its text.
@@ -131,6 +141,9 @@ type acknowledgement struct {
 
 func sendHL7(ctx context.Context, l *link, call *service.Call, a *hl7Args) (out acknowledgement, err error) {
 	a.restoreLayout(call)
+	if a.DeclareCharset {
+		a.declareCharset(l.Charset)
+	}
 	wrap := l.framing.wrapExactHL7
 	if bytes.HasPrefix(a.Message, []byte(`"`)) { // earlier releases escaped reserved bytes in a text
 		wrap = l.framing.wrapHL7
@@ -300,9 +313,12 @@ func (l *link) rejection(summary string, ack acknowledgement) error {
 	}
 	ack.Code, ack.Text = textlimit.Bytes(ack.Code, 10), textlimit.Bytes(ack.Text, 500)
 	seen := connector.Rejected(l.host.Name(), fmt.Errorf("%s: %s %q", summary, ack.Code, ack.Text))
-	seen.Err.Details = map[string]any{"connection": l.host.Name(), "sent": true, "code": ack.Code, "text": ack.Text}
+	details := map[string]any{"connection": l.host.Name(), "sent": true, "code": ack.Code, "text": ack.Text}
+	seen.Err.Details = details
 	if l.FinalAE && ack.Code == "AE" {
 		seen.Err.Status = http.StatusUnprocessableEntity
+	} else if ack.Code == "AE" {
+		details["retryable"] = true
 	}
 	return seen
 }

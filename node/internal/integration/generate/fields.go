@@ -123,6 +123,9 @@ func columnName(text string) string {
 
 // fieldPath parses the required path of a value in a record.
 func (g *generator) fieldPath(at, text string) model.Path {
+	if p := g.repetitionField(at, text); p != nil {
+		return p
+	}
 	if p := g.segmentField(at, text); p != nil {
 		return p
 	}
@@ -147,7 +150,8 @@ func (g *generator) listPath(at, text string) model.Path {
 		p = append(p, model.Segment{List: true})
 	}
 	isSegment := g.segmentList(p) != "" && len(g.withinRow(p)) == 2
-	if o := g.resolve(at, p); !o.added && !isSegment && (g.isTable() || g.m.Source.Format == "hl7") {
+	isField := g.repetitionField(at, p.String()) != nil
+	if o := g.resolve(at, p); !o.added && !isSegment && !isField && (g.isTable() || g.m.Source.Format == "hl7") {
 		g.fail(at, "field_unavailable", "path", text)
 	}
 	return p

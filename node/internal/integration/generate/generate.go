@@ -95,6 +95,8 @@ type generator struct {
 	grouped bool
 	sampled bool // source.fields lists more than the optional fields
 
+	usesFileName bool // a value reads the name of the source's file
+
 	columns   []string      // that a table must have
 	notations []notationUse // of the conversions so far
 	lookups   []model.Path  // the fields that have the rows of lookups

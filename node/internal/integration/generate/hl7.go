@@ -39,7 +39,7 @@ func (g *generator) locate(s scope, p model.Path) (string, model.Path) {
 		return from, rest
 	}
 	for _, v := range slices.Backward(s.variables) {
-		if g.segmentList(v.path) != "" && slices.Equal(v.path[:len(v.path)-2], p[:len(p)-len(rest)]) {
+		if g.segmentList(v.path) != "" && !isRepetition(v.path) && slices.Equal(v.path[:len(v.path)-2], p[:len(p)-len(rest)]) {
 			return v.name, rest
 		}
 	}

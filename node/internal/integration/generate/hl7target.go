@@ -31,6 +31,7 @@ type hl7Patch struct {
 type hl7Change struct {
 	field
 	segment string
+	number  string // of the field
 	place   string // its path without a list
 	each    bool   // it applies to each occurrence of the segment
 }
@@ -43,6 +44,7 @@ func relaysHL7(m model.Model) bool {
 func (g *generator) hl7Writer(t *target, o object) string {
 	g.parseHL7(t, t.at+".hl7", t.HL7.Drop)
 	o.option("onNoAck", g.choice(t.at+".hl7.on_no_ack", t.HL7.OnNoAck, "retry, wait"))
+	o = append(o, g.hl7Completion(t.patch)...)
 	g.dependOn("ctx.conn.tcp", t.Connection)
 	return g.call("toHl7", o.String())
 }
@@ -95,7 +97,7 @@ func (g *generator) hl7Change(p *hl7Patch, f field) (c hl7Change, ok bool) {
 		g.fail(at, "hl7_path", "path", f.To)
 		return c, false
 	}
-	c = hl7Change{field: f, segment: match[3], place: match[2], each: match[1] != ""}
+	c = hl7Change{field: f, segment: match[3], number: match[5], place: match[2], each: match[1] != ""}
 	c.path, c.Type = child(nil, c.place), g.choice(f.at+".type", f.Type, types)
 	inExample := p.example == nil || slices.ContainsFunc(p.example.Segments, func(s hl7.Segment) bool { return s.Name == c.segment })
 	switch {
@@ -157,11 +159,7 @@ func (g *generator) hl7Occurrences(s scope, t *target, segment string) string {
 	}
 	list := model.Path{{Name: segment}, {List: true}}
 	if t.patch.example != nil {
-		var paths []string
-		for _, c := range changes {
-			paths = append(paths, valuePaths(*c.Value)...)
-		}
-		list = g.drivingList(paths)
+		list = g.exampleList(t.patch, segment)
 	}
 	if list == nil || g.grouped && t.patch.example == nil {
 		return row(s)

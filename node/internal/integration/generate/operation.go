@@ -64,9 +64,9 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 	if f.Result != "text" {
 		s.mark = ""
 	}
-	var args []string
+	var args []operand
 	if f.Zone {
-		args = append(args, g.zone())
+		args = append(args, operand{code: g.zone()})
 	}
 	for i, arg := range v.Args {
 		here, typ := index(at+".args", i), f.Args[min(i, len(f.Args)-1)]
@@ -75,18 +75,20 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 		}
 		switch {
 		case f.List:
-			args = append(args, g.listArgument(s, here, arg, typ))
+			args = append(args, operand{code: g.listArgument(s, here, arg, typ)})
 		case isBlank(arg) && typ == "text":
-			args = append(args, `""`)
+			args = append(args, operand{code: `""`})
 		default:
-			o := g.value(s, here, arg, typ)
+			inner := s
+			inner.positional = i == 0 && countsPositions(v.Op, s.positional)
+			o := g.value(inner, here, arg, typ)
 			if typ == "text" {
 				o = g.textPart(s, here, o)
 			}
 			if i == 0 && o.read == "" {
 				result.fields = afterFunction(o.fields, v)
 			}
-			args = append(args, g.convert(here, o, typ))
+			args = append(args, operand{code: g.convert(here, o, typ), padded: o.padded})
 			result.label = cmp.Or(result.label, o.label)
 			if typ == "text" && o.constant == "" {
 				result.notation, result.computed = result.notation|o.notation, result.computed || o.computed
@@ -101,7 +103,7 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 	} else if v.Op == "replace" && v.Args[1].Constant == "." {
 		result.computed = false
 	}
-	result.code = g.call("fn."+f.Name, args...)
+	result.code, result.padded = g.functionCall(s, v, f.Name, args)
 	return result
 }
 

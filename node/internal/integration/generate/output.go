@@ -51,6 +51,7 @@ func (g *generator) output(t *target, at string, out *model.Output) (o object) {
 	case "hl7":
 		g.onlyWith(at+".charset", out.Charset != "", "other formats, because MSH-18 selects the character set")
 		g.parseHL7(t, at, out.Drop)
+		o = append(o, g.hl7Completion(t.patch)...)
 	case "bytes":
 		t.Unchanged = true
 		if g.m.Source.Format != "bytes" {

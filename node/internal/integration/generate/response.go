@@ -110,6 +110,7 @@ func (g *generator) declareResponse(i int, t *target) (r response, ok bool) {
 func (g *generator) responseCode(t *target, r response) string {
 	var o object
 	o.set("field", quote(r.field()))
+	g.rejectRepetitions(t.at+".each", t.each.list)
 	o.option("each", g.stepList(t.each.list))
 	if filter := t.each.filter; filter != nil {
 		s := recordScope()

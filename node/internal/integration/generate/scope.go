@@ -15,6 +15,8 @@ type scope struct {
 	depth     int
 	tolerant  bool   // a field that is not declared may be absent
 	mark      string // the decimal mark with which the text that is built here is read as a number
+
+	positional bool // positions will be counted in the text that is built here
 }
 
 // variable holds the record, or the current element of one of its lists.
@@ -114,12 +116,19 @@ func (g *generator) readAll(s scope, at, text string) (operand, model.Path) {
 			function = "hl7Values"
 		}
 		value.code = g.call(function, from, g.hoistPath(rest))
+		if parent, ok := g.textElement(rest, o); ok {
+			value.code = g.call(function, from, g.hoistPath(parent)) + ".map((element) => " + g.call("xmlText", "element", quote(value.label)) + ")"
+		}
 		return value, p[:len(p)-len(rest)+len(lists[0])]
 	}
-	switch {
+	switch parent, isText := g.textElement(rest, o); {
+	case isHL7 && isRepetition(p[:len(p)-len(rest)]):
+		value.code = g.repetitionPart(from, rest)
 	case isHL7 && len(rest) > 0:
 		value.label = rest[0].Name
 		value.code = g.call("hl7Field", from, quote(value.label))
+	case isText:
+		value.code = g.call("xmlText", g.access(from, parent), quote(value.label))
 	case len(rest) == 1 && (o.added || g.isTable() && !o.optional):
 		value.code = from + member(rest[0].Name)
 	default:
@@ -127,6 +136,14 @@ func (g *generator) readAll(s scope, at, text string) (operand, model.Path) {
 	}
 	value.code = g.requireResponseValue(s, p, value.code)
 	return value, nil
+}
+
+// textElement returns the element whose text a path into an XML source reads.
+func (g *generator) textElement(p model.Path, o origin) (element model.Path, ok bool) {
+	if g.m.Source.Format != "xml" || o.added || len(p) == 0 || p[len(p)-1].Name != "#text" {
+		return nil, false
+	}
+	return p[:len(p)-1], true
 }
 
 func (g *generator) hoistPath(p model.Path) string {
@@ -145,6 +162,7 @@ func (g *generator) readMeta(s scope, at string, p model.Path) operand {
 	value := operand{code: empty.code, label: p.String(), typ: "text", notation: plain}
 	fields := metaFields(g.m.Source)
 	i := slices.IndexFunc(fields, func(f model.SourceField) bool { return f.Path == value.label })
+	g.usesFileName = g.usesFileName || among(value.label, "$meta.file, $meta.stem, $meta.folder")
 	isParameter := len(p) == 3 && among(p[1].Name, "params, query") && transportOf(g.m.Source) == "http"
 	switch {
 	case i >= 0 && value.label == "$meta.date": // a sample, or a record that an earlier release has rejected, can lack it
@@ -232,6 +250,8 @@ func (g *generator) repeat(s scope, l loop, element func(scope) string) string {
 	var code string
 	if name := rest.HL7List(); name != "" && g.m.Source.Format == "hl7" {
 		code = g.call("hl7Segments", from, quote(name))
+	} else if g.m.Source.Format == "hl7" && isRepetition(lists[0]) {
+		code = g.call("hl7Repetitions", from, quote(rest[0].Name))
 	} else {
 		code = g.access(from, rest[:len(lists[0])-1])
 	}

@@ -168,6 +168,7 @@ func (g *generator) readingOptions(at, list string) (o object) {
 	o.option("base64", s.Request == nil && bodyOf(s) == "binary")
 	o.option("attachments", s.Attachments)
 	o.option("entries", s.Entries)
+	o.option("entryCharset", g.charset("source.entry_charset", s.EntryCharset))
 	records := g.path(at, strings.TrimSuffix(list, "[]"))
 	if listsOf(records) != nil {
 		g.fail(at, "invalid", "reason", "must be the outermost list; select an inner list with each in a target")
@@ -196,6 +197,7 @@ func (g *generator) readingOptions(at, list string) (o object) {
 func (g *generator) reading(function string, o object) deferred {
 	return func() string {
 		o.option("expect", g.columns)
+		o.option("usesFileName", g.usesFileName && g.m.Source.Format != "bytes")
 		o = append(o, g.earlyFilters()...)
 		args := []string{o.String()}
 		if function != "unpack" {

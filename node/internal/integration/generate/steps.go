@@ -31,6 +31,7 @@ func (g *generator) step(at string, step model.Step) deferred {
 	}
 	g.onlyWith(at+".each", step.Each != "" && step.Compute == nil && step.Lookup == nil, "compute, lookup")
 	s, each := recordScope(), g.listPath(at+".each", step.Each)
+	g.rejectRepetitions(at+".each", each)
 	if each != nil {
 		s = s.enter(each)
 	}

@@ -39,7 +39,7 @@ func (g *generator) template(s scope, at, text string, isFileName bool) operand 
 		o := g.read(s, at, path)
 		if pattern == "" {
 			o = g.textPart(s, at, o)
-			o.code = g.call("text", o.code)
+			o.code, result.padded = g.trimmed(o), result.padded || o.padded
 			if o.read == "" {
 				result.fields = insideTemplate(o.fields, parts)
 			}

@@ -32,6 +32,7 @@ type operand struct {
 	read     string // as in [model.Value]
 	constant string
 	computed bool // it is, or contains, a number that the integration writes with a decimal point
+	padded   bool // its spaces are from pad, and are not trimmed
 
 	fields []fieldText // the fields of the source and of lookups that it can be
 }
@@ -183,6 +184,7 @@ func (g *generator) alternatives(at string, options []operand, want string) (res
 			result.fields = append(result.fields, o.fields...)
 		}
 		result.computed = result.computed || o.computed || converts && isNumber(typ)
+		result.padded = result.padded || o.padded
 		g.checkConstant(at, want, o.constant)
 		codes = append(codes, o.code)
 	}
@@ -242,6 +244,7 @@ func (g *generator) converter(at string, o operand, f model.Field, c columns.Con
 		return "String"
 	}
 	f.Value, c.Source, c.Plain = &v, g.m.Source, o.notation&fromSource == 0
+	f.Exact = f.Exact || o.padded && cmp.Or(f.Type, "text") == "text"
 	conversion := columns.Convert(f, c)
 	g.noteNotation(o.fields, conversion)
 	var options object
@@ -264,7 +267,7 @@ func (r *report) checkNotation(at, typ, text string) bool {
 		return r.choice(at, text, "point, comma") != ""
 	case isDate(typ):
 		_, err := dates.Format(time.Unix(0, 0).UTC(), text)
-		return r.check(at, err)
+		return r.check(at, cmp.Or(err, dates.Mistake(text)))
 	}
 	return true
 }
@@ -331,13 +334,13 @@ func (g *generator) joinedList(s scope, at string, v model.Value) operand {
 		return empty
 	}
 	s.mark, s.opaque = "", true
-	text := func(s scope, i int) string {
+	text := func(s scope, i int) operand {
 		if isBlank(v.Args[i]) && i == 0 {
-			return `""`
+			return operand{code: `""`}
 		}
-		return g.value(s, index(at+".args", i), v.Args[i], "text").code
+		return g.value(s, index(at+".args", i), v.Args[i], "text")
 	}
-	separator := text(s, 0)
+	separator, padded := text(s, 0).code, false
 	// A variable for an element of the list is hidden instead of removed, so that the new one gets another name.
 	s.variables = slices.Clone(s.variables)
 	for i, enclosing := range s.variables {
@@ -350,11 +353,17 @@ func (g *generator) joinedList(s scope, at string, v model.Value) operand {
 		return empty
 	}
 	elements := g.repeat(s, loop{list: list}, func(s scope) string {
-		var texts []string
+		var texts []operand
 		for i := 1; i < len(v.Args); i++ {
 			texts = append(texts, text(s, i))
 		}
-		return array(texts)
+		if padded = slices.ContainsFunc(texts, func(o operand) bool { return o.padded }); padded {
+			return array(mapped(texts, g.trimmed))
+		}
+		return array(mapped(texts, func(o operand) string { return o.code }))
 	})
+	if padded {
+		return operand{code: g.call("joinList", separator, elements, "true"), typ: "text", padded: true}
+	}
 	return operand{code: g.call("joinList", separator, elements), typ: "text"}
 }

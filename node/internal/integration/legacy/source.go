@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/library/shape"
 )
 
 // source moves the settings for reading from a channel's spec, which may be nil, to the model.
@@ -41,6 +42,9 @@ func (c converter) moveSettings(s *model.Source) {
 		s.Delimiter, s.Charset, s.Sheet = setting(csv["delimiter"], s.Delimiter), setting(csv["charset"], s.Charset), setting(file["sheet"], s.Sheet)
 		s.Decimal = strings.NewReplacer(",", "comma", ".", "point").Replace(setting(csv["decimal"], s.Decimal))
 		s.DateFormat, s.Zone = setting(csv["date_format"], s.DateFormat), setting(csv["zone"], s.Zone)
+		if _, err := shape.ParseDateFormat(s.DateFormat); err == nil { // a channel's pattern can have either case
+			s.DateFormat = strings.ReplaceAll(strings.ToLower(s.DateFormat), "m", "M")
+		}
 		s.Skip = int(setting(csv["skip"], float64(s.Skip)))
 		s.Quote, s.NoHeader = setting(csv["quote"], ""), csv["header"] == "absent"
 		s.Columns, s.BytePositions, s.RecordLength = setting(file["columns"], ""), file["byte_positions"] == true, int(setting(file["record_length"], 0.0))

@@ -56,6 +56,8 @@ type Source struct {
 	RecordLength  int    `json:"record_length,omitempty"`  // of fixed-width text without line ends
 	MinRecords    int    `json:"min_records,omitempty"`    // a file with fewer fails
 
+	EntryCharset string `json:"entry_charset,omitempty"` // of the names in a zip archive that are not in Unicode
+
 	Fields []SourceField `json:"fields,omitempty"`
 
 	QueryRows bool `json:"-"` // a preview reads pasted rows instead of running the query

@@ -10,13 +10,7 @@ import (
 	"io"
 	"io/fs"
 	"math"
-	"path"
-	"slices"
-	"strings"
 	"time"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/charmap"
 
 	"signalbox.internal/node/library/fault"
 )
@@ -26,6 +20,9 @@ type Entry struct {
 	Name     string // a relative UTF-8 path with "/" as its separator and without ".."
 	Size     int64  // uncompressed; reading fails if the content has another size
 	Modified time.Time
+
+	// NameErr is set if the character set of Name is unknown. Name is then decoded as code page 437.
+	NameErr error
 
 	file *zip.File
 }
@@ -37,6 +34,11 @@ type Entry struct {
 // The limits are checked against the declared sizes before anything is decompressed.
 // That is sufficient because an entry cannot be read beyond its declared size.
 func OpenZip(r io.ReaderAt, size int64, limits Limits) ([]Entry, error) {
+	return OpenZipWithCharset(r, size, limits, "")
+}
+
+// OpenZipWithCharset is [OpenZip] with the character set of the names that are not in Unicode.
+func OpenZipWithCharset(r io.ReaderAt, size int64, limits Limits, label string) ([]Entry, error) {
 	limits = limits.withDefaults()
 	source := &zipSource{r: r, maxEntries: limits.MaxEntries, listing: true}
 	z, err := zip.NewReader(source, size)
@@ -52,16 +54,20 @@ func OpenZip(r io.ReaderAt, size int64, limits Limits) ([]Entry, error) {
 	entries := make([]Entry, 0, len(z.File))
 	var total int64
 	for _, f := range z.File {
-		name := entryName(f.Name)
+		decoded, nameErr := decodeName(&f.FileHeader, label)
+		name := cleanName(decoded)
 		if name == "" || f.Mode()&(fs.ModeDir|fs.ModeSymlink) != 0 || isMetadata(name) {
 			continue
+		}
+		if err := checkNameLimits(name); err != nil {
+			return nil, err
 		}
 		declared := int64(min(f.UncompressedSize64, math.MaxInt64/2))
 		total += declared
 		if err := limits.checkExpansion(size, total); err != nil {
 			return nil, err
 		}
-		entries = append(entries, Entry{Name: name, Size: declared, Modified: f.Modified, file: f})
+		entries = append(entries, Entry{Name: name, Size: declared, Modified: f.Modified, NameErr: nameErr, file: f})
 	}
 	return entries, nil
 }
@@ -99,25 +105,6 @@ func (e entryReader) Read(p []byte) (int, error) {
 		err = explain(err, e.what)
 	}
 	return n, err
-}
-
-// entryName decodes a stored name. Many tools write UTF-8 without setting the flag for it,
-// so only invalid UTF-8 is read as code page 437. Folders have the empty name.
-func entryName(stored string) string {
-	if !utf8.ValidString(stored) {
-		stored, _ = charmap.CodePage437.NewDecoder().String(stored) // defined for every byte
-	}
-	stored = strings.ReplaceAll(stored, `\`, "/")
-	if strings.HasSuffix(stored, "/") {
-		return ""
-	}
-	return path.Clean("/" + stored)[1:]
-}
-
-func isMetadata(name string) bool {
-	base := path.Base(name)
-	return slices.Contains(strings.Split(name, "/"), "__MACOSX") || strings.HasPrefix(base, "._") ||
-		base == ".DS_Store" || strings.EqualFold(base, "Thumbs.db") || strings.EqualFold(base, "desktop.ini")
 }
 
 func notZip(r io.ReaderAt) error {

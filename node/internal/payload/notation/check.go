@@ -2,6 +2,7 @@ package notation
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 )
 
@@ -34,14 +35,17 @@ func (c Column) Parts() (parts []Part) {
 
 // edited returns a text as it is read.
 func (c Column) edited(text string) string {
-	for _, edit := range c.Edits {
+	for i, edit := range c.Edits {
+		if !slices.ContainsFunc(c.Edits[i:], func(e Edit) bool { return e.Part.Position != 0 }) || edit.Before+edit.After != "" {
+			text = strings.TrimSpace(text) // positions count in the untrimmed text
+		}
 		text = edit.Part.of(text)
 		if edit.Old != "" {
 			text = strings.ReplaceAll(text, edit.Old, edit.New)
 		}
-		text = strings.TrimSpace(edit.Before + text + edit.After)
+		text = edit.Before + text + edit.After
 	}
-	return text
+	return strings.TrimSpace(text)
 }
 
 // Position locates a record. Several records of a document can be on one line.
@@ -139,7 +143,7 @@ func (s *columnState) add(at Position, value any) {
 			s.confirming++
 		}
 	case string:
-		s.addText(at, strings.TrimSpace(v))
+		s.addText(at, v)
 	}
 }
 
@@ -147,7 +151,8 @@ func (s *columnState) addText(at Position, text string) {
 	if !strings.ContainsAny(text, "0123456789") { // an edit can turn a placeholder into a value that the file lacks
 		return
 	}
-	switch s.classify(s.edited(text)) {
+	edited, text := s.edited(text), strings.TrimSpace(text)
+	switch s.classify(edited) {
 	case Configured:
 		s.confirming++
 	case Ambiguous:

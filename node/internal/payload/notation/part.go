@@ -20,6 +20,8 @@ func (p Part) of(text string) string {
 		return p.characters([]rune(text))
 	case p.Separator == "":
 		return p.piece(strings.Fields(text))
+	case p.Separator == " ":
+		text = strings.TrimSpace(text)
 	}
 	return p.piece(strings.Split(text, p.Separator))
 }
@@ -33,7 +35,7 @@ func (p Part) index(count int) int {
 
 func (p Part) piece(pieces []string) string {
 	if i := p.index(len(pieces)); i >= 0 && i < len(pieces) {
-		return pieces[i]
+		return strings.TrimSpace(pieces[i])
 	}
 	return ""
 }

@@ -24,6 +24,9 @@ const (
 )
 
 type openArgs struct {
+	entryArgs
+	UsesFileName bool `json:"usesFileName"` // the integration reads the name of the file or entry
+
 	Blob      service.Blob `json:"blob"`
 	Format    string       `json:"format"`
 	Records   []string     `json:"records"`
@@ -31,7 +34,6 @@ type openArgs struct {
 	Charset   string       `json:"charset"`
 	Sheet     string       `json:"sheet"`
 	Columns   string       `json:"columns"`
-	Entries   string       `json:"entries"`
 	Decimal   string       `json:"decimal"`
 	NoHeader  bool         `json:"noHeader"`
 	Skip      int          `json:"skip"`
@@ -115,7 +117,10 @@ func (s *session) sourceOf(content *io.SectionReader, a openArgs) (source record
 	if options, err = a.options(s.tempDir); err != nil {
 		return source, options, readError(err)
 	}
-	source = records.Source{Name: a.Blob.Name, Content: content, MaxSize: maxUnpacked, Stage: s.stage}
+	source = records.Source{Name: a.Blob.Name, Content: content, MaxSize: maxUnpacked, Stage: s.stage, EntryCharset: a.EntryCharset}
+	if source.CheckEntry, err = a.nameCheck(a.UsesFileName); err != nil {
+		return source, options, err
+	}
 	if a.Entries != "" {
 		pattern, err := glob.Compile(a.Entries)
 		if err != nil {

@@ -18,8 +18,8 @@ import (
 const maxUnpackedFiles = 5000
 
 type unpackArgs struct {
+	entryArgs
 	Blob       service.Blob `json:"blob"`
-	Entries    string       `json:"entries"`
 	AllowEmpty bool         `json:"allowEmpty"` // the archive need not have a matching file
 }
 
@@ -63,9 +63,18 @@ func (s *session) selectEntries(a unpackArgs) ([]archive.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := archive.OpenZip(content, content.Size(), archive.Limits{MaxBytes: maxUnpacked})
+	all, err := archive.OpenZipWithCharset(content, content.Size(), archive.Limits{MaxBytes: maxUnpacked}, a.EntryCharset)
 	if err != nil {
 		return nil, err
+	}
+	checkName, err := a.nameCheck(true)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range all {
+		if err := checkName(e); err != nil {
+			return nil, readError(err)
+		}
 	}
 	entries := slices.DeleteFunc(slices.Clone(all), func(e archive.Entry) bool { return !pattern.MatchPath(e.Name) })
 	s.unpacked += len(entries)

@@ -25,6 +25,10 @@ type Source struct {
 	Content *io.SectionReader
 	MaxSize int64                  // of the decompressed content
 	Entries func(name string) bool // selects the entries of a zip archive; nil selects all
+	// EntryCharset is the character set of the names in a zip archive that are not in Unicode.
+	EntryCharset string
+	// CheckEntry can reject an entry of a zip archive, whether or not it is selected. It may be nil.
+	CheckEntry func(archive.Entry) error
 	// Stage copies a compressed workbook to a place where it can be read at any offset.
 	Stage func(io.Reader) (content *io.SectionReader, release func(), err error)
 }
@@ -104,7 +108,7 @@ var note = regexp.MustCompile(`(?i)(^|/)(read[-_ ]?me|liesmich|licen[cs]e)(\.(tx
 // list selects the entries of a zip archive. It rejects one that cannot be read before any
 // record is processed.
 func (f *File) list(limits archive.Limits) error {
-	entries, err := archive.OpenZip(f.content, f.source.Content.Size(), limits)
+	entries, err := archive.OpenZipWithCharset(f.content, f.source.Content.Size(), limits, f.source.EntryCharset)
 	if err != nil {
 		return err
 	}
@@ -120,6 +124,11 @@ func (f *File) list(limits archive.Limits) error {
 	o := f.options
 	named := slices.ContainsFunc(entries, func(e archive.Entry) bool { return o.byExtension(e.Name).Name == o.Format })
 	for _, e := range entries {
+		if f.source.CheckEntry != nil {
+			if err := f.source.CheckEntry(e); err != nil {
+				return err
+			}
+		}
 		if f.source.Entries != nil && !f.source.Entries(e.Name) {
 			continue
 		}

@@ -692,12 +692,13 @@ class SoapConnection(Connection):
 class TcpConnection(Connection):
     """An outgoing tcp connection."""
 
-    def hl7(self, message: typing.Any) -> TcpAcknowledgement:
+    def hl7(self, message: typing.Any, *, declare_charset: bool | None = None) -> TcpAcknowledgement:
         """Sends an HL7 v2 message and waits for its acknowledgement. A negative one is an error.
 
         message: The message, parsed or as text. MSH-10 must identify it.
+        declare_charset: Name the character set in MSH-18, if that is empty and the message is not ASCII.
         """
-        result: TcpAcknowledgement = self._run("tcp.hl7", given(**{"message": message}), TcpAcknowledgement)
+        result: TcpAcknowledgement = self._run("tcp.hl7", given(**{"message": message, "declare_charset": declare_charset}), TcpAcknowledgement)
         return result
 
     def request(self, *, text: str | None = None, data: builtins.bytes | None = None) -> TcpReply:

@@ -856,6 +856,8 @@ export interface SoapConnection {
 export interface TcpHl7Args {
   /** The message, parsed or as text. MSH-10 must identify it. */
   readonly message: unknown;
+  /** Name the character set in MSH-18, if that is empty and the message is not ASCII. */
+  readonly declareCharset?: boolean;
 }
 
 export interface TcpAcknowledgement {
@@ -974,7 +976,7 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "redis.command": {},
   "redis.pipeline": {},
   "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] }, result: { http_headers: ["httpHeaders"] } },
-  "tcp.hl7": {},
+  "tcp.hl7": { args: { declare_charset: ["declareCharset"] } },
   "tcp.request": {},
   "tcp.send": {},
   "websocket.request": { args: { timeout_ms: ["timeoutMs"] } },

@@ -67,6 +67,7 @@ function Reading({ kind }: { kind: string }) {
   return (
     <div className="builder-grid">
       {kind === 'imap' && <Text at={['source', 'attachments']} label="builder.reading.attachments" placeholder="*.csv" />}
+        {(channel || source.request) && <EntryCharset />}
       {kind !== 'query' && <Choice at={['source', 'format']} label="builder.reading.format" group="format" values={source.request ? formats.filter((one) => one !== 'form') : formats} placeholder={t('builder.detected')} onChange={reformat} />}
       {['json', 'xml'].includes(format) && !source.query && !source.request && <RecordList />}
       {format === 'xlsx' && <Text at={['source', 'sheet']} label="builder.reading.sheet" placeholder={t('builder.reading.firstSheet')} offers={analysis?.sheets ?? []} />}
@@ -77,11 +78,18 @@ function Reading({ kind }: { kind: string }) {
   )
 }
 
+const codePages = ['cp437', 'cp850', 'cp852', 'cp866', 'gbk', 'shift_jis']
+
+function EntryCharset() {
+  return <Text at={['source', 'entry_charset']} label="builder.reading.entryCharset" placeholder="UTF-8" offers={codePages} />
+}
+
 function Unpacking() {
   const { draft: { model: { source } }, edit, set } = useEditing()
   return (
     <>
       <Text at={['source', 'entries']} label="builder.unpack" help="builder.unpack.help" placeholder={t('builder.unpack.none')} offers={['*', '*.pdf']} onChange={(pattern) => edit((now) => withFolderSetting(now, ['entries'], pattern || undefined))} />
+      {source.entries && <EntryCharset />}
       {source.entries && <Checkbox label={t('builder.unpack.empty')} checked={source.on_empty === 'skip'} onChange={(event) => set(['source', 'on_empty'], event.currentTarget.checked ? 'skip' : undefined)} />}
     </>
   )

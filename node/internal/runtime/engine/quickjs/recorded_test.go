@@ -87,7 +87,7 @@ func TestRecordedConversions(t *testing.T) {
 		one := recorded[i]
 		for j, got := range outcomes {
 			calls++
-			if got == one.outcomes[j] || isCorrected(one.outcomes[j], got) {
+			if got == one.outcomes[j] || isCorrected(one.outcomes[j], got) || countsSpaces(one.function, one.calls[j]) {
 				continue
 			}
 			if differences++; differences <= maxDifferences {
@@ -105,6 +105,12 @@ func TestRecordedConversions(t *testing.T) {
 func isCorrected(recorded, got string) bool {
 	const failure = `throws ServiceError library.arguments "argument \"dateFormat\" is invalid: \"yyyy-dd-MM\"`
 	return strings.HasPrefix(recorded, failure) && (strings.HasPrefix(got, `"`) || strings.HasPrefix(got, "throws Invalid "))
+}
+
+// countsSpaces reports whether a call has positions in a text with spaces around it, which the release trimmed first. The
+// cases in the area functions of node/tests/integration pin the new results.
+func countsSpaces(function string, args []string) bool {
+	return function == "fn.substring" && (args[0] == `" a-b--c "` || args[0] == `{"#text": " a-b "}`)
 }
 
 func (r recording) title() string {

@@ -14,7 +14,16 @@ type Shift = (value: Plain, amount: Plain) => Plain;
 
 const isFilled = (value: Plain): value is string => value !== undefined;
 const untrimmed = (value: unknown): string => (typeof value === "string" ? value : (text(value) ?? ""));
-const characters = (value: unknown): string[] => Array.from(text(value) ?? "");
+
+/** Like text, but retains the spaces around a value that is not blank. */
+function spaced(value: unknown): Plain {
+  const word = text(value);
+  if (word === undefined) return undefined;
+  const whole: unknown = typeof value === "string" ? value : (value as Data)["#text"];
+  return typeof whole === "string" ? whole : word;
+}
+
+const signedNumber = /^[-+][\d.,]*\d$/;
 
 function size(value: Plain, what: string): number {
   const number = Number(value);
@@ -37,6 +46,27 @@ function aggregate<T extends Plain>(name: string, initial: T): (values: Plain[])
 
 const formatDate: (zone: string, value: Plain, pattern: unknown) => Plain = nodeFunction("formatDate", 3);
 
+/** Returns the functions that build a text from those that `read` returns. */
+const textFunctions = (read: (value: unknown) => Plain) => ({
+  join: (separator: unknown, ...values: unknown[]): Plain => values.map(read).filter(isFilled).join(untrimmed(separator)) || undefined,
+  prefix: (prefix: unknown, value: unknown): Plain => read(value) && untrimmed(prefix) + read(value),
+  upper: (value: unknown): Plain => read(value)?.toUpperCase(),
+  lower: (value: unknown): Plain => read(value)?.toLowerCase(),
+  length: (value: unknown): string => String(Array.from(read(value) ?? "").length),
+  replace: (value: unknown, old: unknown, replacement?: unknown): Plain =>
+    (untrimmed(old) ? read(value)?.split(untrimmed(old)).join(untrimmed(replacement)) : read(value)) || undefined,
+  pad(value: unknown, length: Plain, filler?: unknown): Plain {
+    const word = read(value);
+    const [character = "0"] = untrimmed(filler);
+    if (word === undefined) return undefined;
+    const padding = character.repeat(Math.max(size(length, "pad: the length") - Array.from(word).length, 0));
+    return character === "0" && word < "0" && signedNumber.test(word) ? word[0] + padding + word.slice(1) : padding + word;
+  },
+});
+
+/** The text functions of {@link fn}, for arguments whose spaces count. */
+export const verbatim = textFunctions(spaced);
+
 /** An empty operand gives an empty result, except that join, first and the functions of lists ignore it. */
 export const fn = {
   add: nodeFunction("add", variadic) as Arithmetic,
@@ -46,21 +76,16 @@ export const fn = {
   round: nodeFunction("round", 2) as (value: Plain, places: Plain) => Plain,
   abs: nodeFunction("abs", 1) as (value: Plain) => Plain,
 
-  join: (separator: unknown, ...values: unknown[]): Plain => values.map(text).filter(isFilled).join(untrimmed(separator)) || undefined,
-  prefix: (prefix: unknown, value: unknown): Plain => text(value) && untrimmed(prefix) + text(value),
-  upper: (value: unknown): Plain => text(value)?.toUpperCase(),
-  lower: (value: unknown): Plain => text(value)?.toLowerCase(),
-  length: (value: unknown): string => String(characters(value).length),
+  ...textFunctions(text),
   substring: (value: unknown, start: Plain, length?: Plain): Plain =>
-    characters(value).slice(indexOf(start, "substring")).slice(0, Number(length ?? Infinity)).join("") || undefined,
-  replace: (value: unknown, old: unknown, replacement?: unknown): Plain =>
-    (untrimmed(old) ? text(value)?.split(untrimmed(old)).join(untrimmed(replacement)) : text(value)) || undefined,
-  split: (value: unknown, separator: unknown, position: Plain): Plain =>
-    text(text(value)?.split(untrimmed(separator) || /\s+/).at(indexOf(position, "split"))),
-  pad(value: unknown, length: Plain, filler?: unknown): Plain {
-    const word = text(value);
-    const [character = "0"] = untrimmed(filler);
-    return word && character.repeat(Math.max(size(length, "pad: the length") - characters(word).length, 0)) + word;
+    Array.from(spaced(value) ?? "").slice(indexOf(start, "substring")).slice(0, Number(length ?? Infinity)).join("") || undefined,
+  split(value: unknown, separator: unknown, position: Plain): Plain {
+    const whole = spaced(value);
+    if (whole === undefined) return undefined;
+    const mark = untrimmed(separator);
+    // Spaces around words are no empty pieces.
+    const pieces = mark === "" || mark === " " ? whole.trim().split(mark || /\s+/) : whole.split(mark);
+    return text(pieces.at(indexOf(position, "split")));
   },
   first: (...values: unknown[]): Data => values.find((value) => !isEmpty(value)),
 
@@ -78,10 +103,11 @@ export const fn = {
   count: (values: unknown[]): string => String(values.filter((value) => !isEmpty(value)).length),
 };
 
-for (const f of Object.values(fn)) pure(f);
+for (const f of [...Object.values(fn), ...Object.values(verbatim)]) pure(f);
 
-/** Like fn.join, for the texts of all elements of a list. There can be more of them than a call has arguments. */
-export const joinList = (separator: unknown, elements: unknown[][]): Plain => elements.flat().map(text).filter(isFilled).join(untrimmed(separator)) || undefined;
+/** Like fn.join or verbatim.join, for the texts of all elements of a list. There can be more of them than a call has arguments. */
+export const joinList = (separator: unknown, elements: unknown[][], isVerbatim = false): Plain =>
+  elements.flat().map(isVerbatim ? spaced : text).filter(isFilled).join(untrimmed(separator)) || undefined;
 
 type Dictionaries = Pick<Ctx, "dictionary">;
 

@@ -2,6 +2,7 @@
 import { shown } from "./confidential";
 import { Invalid, NotSingle, ShapeChanged } from "./errors";
 import { pure } from "./formula";
+import { hl7Repetitions } from "./hl7repetitions";
 import { hl7Field, hl7Segments } from "./hl7segments";
 import type { Data } from "./types";
 
@@ -100,6 +101,7 @@ export const text = (value: unknown): string | undefined => (typeof value === "s
 export function hl7Values(from: Data, path: FieldPath): Data[] {
   const name = String(path[0]);
   if (path.length === 0 || (name[0] === "$" && name !== "$rows")) return valuesAt(from, path);
+  if (path[1] === 0 && name.includes("-")) return hl7Repetitions(from, name).map((item) => hl7Field(item, [item.$repetition, ...path.slice(2)].join(".")));
   if (path[1] === 0) return (name === "$rows" ? list(from.$rows) : hl7Segments(from, name)).flatMap((item) => hl7Values(item, path.slice(2)));
   return [hl7Field(from, name)];
 }

@@ -2,7 +2,7 @@
 import { type Ctx, type Hl7Message, ServiceError } from "@signalbox/sdk";
 import { conceal, shown } from "./confidential";
 import { Incomplete, Invalid } from "./errors";
-import { bytesOf, withControlID } from "./hl7output";
+import { bytesOf, type Hl7Completion, withControlID, withSetIDs } from "./hl7output";
 import { encodable } from "./hl7patch";
 import { showHl7 } from "./hl7preview";
 import { withIntent } from "./intent";
@@ -11,14 +11,14 @@ import { detailsOf, unsendable } from "./refusal";
 import type { Data, Writer } from "./types";
 
 /** The settings of an HL7 target. */
-export interface Hl7TargetOptions {
+export interface Hl7TargetOptions extends Hl7Completion {
   connection: string;
   /** With `wait`, a message without an acknowledgement is an unknown outcome, and is not repeated. */
   onNoAck?: "retry" | "wait";
 }
 
-/** The codes with which a receiver rejects this message. AR also reports its own failures, so that is retried. */
-const finalCodes = ["AE", "CE", "CR"];
+/** The codes with which a receiver rejects this message. AR and CE also report its own failures, so they are retried. */
+const finalCodes = ["AE", "CR"];
 
 /** The receiver has stored the message, but its second acknowledgement is missing. */
 const statusUnconfirmed = 424;
@@ -26,20 +26,20 @@ const statusUnconfirmed = 424;
 /** Returns the error that rejects the record, or the given one if another attempt can succeed. */
 function classify(connection: string, id: string, error: unknown): unknown {
   if (!ServiceError.is(error)) return error;
-  const { outcome, code, text } = detailsOf(error);
+  const { outcome, code, text, retryable } = detailsOf(error);
   if (outcome === "unknown" && error.code === "outgoing_failed") {
     return new Incomplete(id, `${connection}: the receiver did not acknowledge the message, so it may have it; check there, then settle or release the unknown outcome`);
   }
-  if (finalCodes.includes(code)) return new Invalid(`${connection}: the receiver rejected the message with ${code}: ${text ? shown(text) : "no reason given"}`);
+  if (finalCodes.includes(code) && !retryable) return new Invalid(`${connection}: the receiver rejected the message with ${code}: ${text ? shown(text) : "no reason given"}`);
   return unsendable(error) || error.status === statusUnconfirmed ? new Invalid(conceal(error).message) : error;
 }
 
-function send(ctx: Ctx, { connection, onNoAck }: Hl7TargetOptions, result: Hl7Message, key: string): void {
-  const message = result.segments[0]?.MSH?.[10] ? result : withControlID(result, key);
+function send(ctx: Ctx, { connection, onNoAck, setIDs, declareCharset }: Hl7TargetOptions, result: Hl7Message, key: string): void {
+  const message = withSetIDs(result.segments[0]?.MSH?.[10] ? result : withControlID(result, key), setIDs);
   const id = `${key}@signalbox.invalid`;
   if (onNoAck === "wait") recordNextHl7(id);
   try {
-    ctx.conn.tcp(connection).hl7({ message });
+    ctx.conn.tcp(connection).hl7({ message, ...(declareCharset && { declareCharset }) });
   } catch (error) {
     throw classify(connection, id, error);
   } finally {
@@ -53,7 +53,7 @@ export const toHl7 = (options: Hl7TargetOptions): Writer => withIntent({
   check(message: Data) {
     if (!message[encodable]) bytesOf(message);
   },
-  show: showHl7,
+  show: (message: Data) => showHl7(message, options),
   start({ ctx }) {
     startHl7();
     return (message: Hl7Message, key: string) => { send(ctx, options, message, key); };

@@ -1,5 +1,6 @@
 // Shows how an HL7 message differs from the one that it started as.
 import { hl7, type Hl7Message } from "@signalbox/sdk";
+import { type Hl7Completion, withSetIDs } from "./hl7output";
 import { origin } from "./hl7patch";
 import type { Data } from "./types";
 
@@ -30,13 +31,14 @@ function occurrencesOf({ segments }: Hl7Message): Map<string, Data[]> {
   return found;
 }
 
-export function showHl7(message: Hl7Message): Hl7Changes {
+export function showHl7(result: Hl7Message, { setIDs }: Hl7Completion): Hl7Changes {
+  const message = withSetIDs(result, setIDs);
   const header: Data = message.segments[0]?.MSH;
   const written = (value: Data): string => {
     const line = hl7.format({ segments: [{ MSH: { 1: header[1], 2: header[2] } }, { ZZZ: { 1: value ?? "" } }] }).split("\r")[1]!;
     return line.slice("ZZZ|".length);
   };
-  const [before, after] = [occurrencesOf((message as Data)[origin] ?? message), occurrencesOf(message)];
+  const [before, after] = [occurrencesOf((result as Data)[origin] ?? message), occurrencesOf(message)];
   const changes: Hl7Changes["changes"] = [];
   for (const [name, occurrences] of after) {
     for (const [i, fields] of occurrences.entries()) {

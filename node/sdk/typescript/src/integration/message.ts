@@ -21,6 +21,9 @@ export interface MessageOptions {
   sheet?: string;
   columns?: string;
   entries?: string;
+  entryCharset?: string;
+  /** The name of a file reaches a step or a target, so that of a zip entry must be certain. */
+  usesFileName?: boolean;
   quote?: string;
   bytePositions?: boolean;
   recordLength?: number;

@@ -142,8 +142,8 @@ export class Records {
   }
 
   /** Returns the matching files of a zip archive. */
-  unpack(blob: Blob, entries: string, allowEmpty: boolean): { path: string; content: Blob }[] {
-    return host("records.unpack", { session: this.#session, args: { blob, entries, allowEmpty } }) as { path: string; content: Blob }[];
+  unpack(blob: Blob, entries: string, allowEmpty: boolean, entryCharset = ""): { path: string; content: Blob }[] {
+    return host("records.unpack", { session: this.#session, args: { blob, entries, allowEmpty, entryCharset } }) as { path: string; content: Blob }[];
   }
 
   matches(pattern: string, name: string): boolean {

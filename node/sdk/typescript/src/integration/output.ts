@@ -3,14 +3,14 @@ import { base64, type Blob, blobs, type Ctx, pgp, type ServiceError, xlsx, xml }
 import { checkNoFormula, csvCellOf, csvLayout } from "./csvoutput";
 import { Invalid } from "./errors";
 import { checkName, withSuffix } from "./filenames";
-import { bytesOf, collectHl7 } from "./hl7output";
+import { bytesOf, collectHl7, type Hl7Completion } from "./hl7output";
 import { showHl7 } from "./hl7preview";
 import { firstRows, partsOf } from "./largegroup";
 import { checkNoBlob, failing, rejecting } from "./refusal";
 import type { Data, Meta, RunInfo, Writer } from "./types";
 
 /** The settings of a file or an attachment. */
-export interface Output {
+export interface Output extends Hl7Completion {
   format: "csv" | "xlsx" | "json" | "jsonl" | "xml" | "hl7" | "bytes";
   /** Selects one file per run, whose results are its rows. Otherwise each result is a file, `{ name, content }`. */
   name?: (meta: Meta, ctx: Ctx) => string;
@@ -78,7 +78,7 @@ const charsetOf = ({ format, charset }: Output): string | undefined => (format =
 
 /** Starts a file. A `single` one has one document instead of a list. `id` is the same in a retry. */
 function collect(output: Output, single: boolean, id: string): { add: (rows: Data[]) => void; finish: () => Blob } {
-  if (output.format === "hl7") return collectHl7(id);
+  if (output.format === "hl7") return collectHl7(id, output);
   const layout = layoutOf(output, single);
   const writer = blobs.writer({ type: `${layout.type}; charset=${charsetOf(output) ?? "utf-8"}` });
   writer.write(layout.head ?? "");
@@ -118,7 +118,7 @@ function checkRow(output: Output, row: Data): void {
 
 function showContent(output: Output, content: Data): unknown {
   if (output.format === "bytes") return { size: content.size };
-  if (output.format === "hl7") return Array.isArray(content) ? content.map(showHl7) : showHl7(content);
+  if (output.format === "hl7") return Array.isArray(content) ? content.map((message) => showHl7(message, output)) : showHl7(content, output);
   if (output.format !== "csv") return content;
   if (Array.isArray(content)) return content.map((row) => showContent(output, row));
   const cell = csvCellOf(output);

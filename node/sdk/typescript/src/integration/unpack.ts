@@ -14,7 +14,7 @@ function archivesOf(run: RunInfo, input: Data, attachments: string | undefined):
 }
 
 /** Reads the archives of a message. All are verified before the first file is returned. */
-export const unpack = ({ entries = "*", attachments, only }: MessageOptions & Selection = {}): Source => function* (run, input): Iterable<Batch> {
+export const unpack = ({ entries = "*", entryCharset, attachments, only }: MessageOptions & Selection = {}): Source => function* (run, input): Iterable<Batch> {
   if (excludesMessage(run, { only })) {
     yield excludedBatch(1);
     return;
@@ -22,7 +22,7 @@ export const unpack = ({ entries = "*", attachments, only }: MessageOptions & Se
   const archives = archivesOf(run, input, attachments);
   if (archives.length === 0) yield { records: [], skipped: 1 };
   const files = archives.flatMap((archive) =>
-    run.records.unpack(archive, entries, run.allowEmpty === true).map(({ path, content }) => ({ file: filePath(run, archive.name, path), content })));
+    run.records.unpack(archive, entries, run.allowEmpty === true, entryCharset).map(({ path, content }) => ({ file: filePath(run, archive.name, path), content })));
   for (const { file, content } of files) {
     // The path is part of the ID, because equal files in two folders are two deliveries.
     yield { file, records: [{ content, size: content.size }], ids: run.records.identify("", [{ file, content }]) };
