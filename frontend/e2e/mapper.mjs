@@ -9,6 +9,13 @@ import { until } from './kit.mjs'
 
 const pages = { 1: [{ code: '007' }, { code: 'unknown' }], 2: [{ code: '010' }] }
 
+/** Lists 26 articles on pages that count from 0. Only a header shows that there are several. */
+function stockPage(url, response) {
+  const start = 10 * Number(/page=(\d+)/.exec(url)?.[1] ?? 0)
+  const articles = Array.from({ length: 26 }, (_, i) => ({ sku: `A${i}` }))
+  response.setHeader('Content-Type', 'application/json').setHeader('X-Total-Count', 26).end(JSON.stringify(articles.slice(start, start + 10)))
+}
+
 const table = `CREATE TABLE IF NOT EXISTS prices (sku TEXT PRIMARY KEY, price NUMERIC(12,2) NOT NULL, valid_from DATE, title VARCHAR(20), country TEXT, origin TEXT NOT NULL,
   stock INTEGER, checked TEXT DEFAULT 'no')`
 
@@ -18,6 +25,7 @@ export default async function mapper(kit) {
   const server = createServer((request, response) => void text(request).then((body) => {
     if (body !== '') received.push({ method: request.method, url: request.url, body, ...(request.headers['x-tenant'] && { tenant: request.headers['x-tenant'], key: request.headers['x-key'] }) })
     if (request.url.startsWith('/items')) return response.setHeader('Content-Type', 'application/json').end(JSON.stringify({ items: pages[/page=(\d+)/.exec(request.url)?.[1] ?? 1] ?? [] }))
+    if (request.url.startsWith('/stock')) return stockPage(request.url, response)
     return response.end()
   })).listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -33,7 +41,7 @@ export default async function mapper(kit) {
       ]
       await env.post('apply', { documents: definitions.map((one) => ({ name: 'e2e.json', text: JSON.stringify(one) })) })
       await env.deployTools()
-      for (const scenario of [csvToTable, repair, oddNames, listOfRecords, pagesWithLookup, groupToFiles, german, orderToOpenAPI]) await scenario(env)
+      for (const scenario of [csvToTable, repair, oddNames, listOfRecords, pagesWithLookup, proposedPaging, groupToFiles, german, orderToOpenAPI]) await scenario(env)
     })
   } finally {
     server.closeAllConnections()
@@ -167,6 +175,20 @@ async function listOfRecords({ page, step, start, upload, part, append, select, 
 
 const order = (id) => `{"id": "${id}", "placed": "23.11.2026", "buyer": {"name": "Ada", "no": 12345678901234567890},
   "items": [{"sku": "A", "price": "1.249,50"}, {"sku": "B", "price": 2.5}]}`
+
+async function proposedPaging({ page, step, start, fill, select, counts, button, dialog }) {
+  await step('the paging of an API is proposed, so that the sample has all its records', async () => {
+    await start('Copy from an API to a table', 'stock')
+    await select('Connection', 'catalog')
+    await fill('Path below the URL', '/stock')
+    await button('Fetch sample').click()
+    await counts(26, 26, 0, 0)
+    assert.equal(await page.getByRole('combobox', { name: 'Paging', exact: true }).inputValue(), 'Page number')
+    await button('Discard changes').click()
+    await dialog.getByRole('button', { name: 'Discard changes' }).click()
+    await page.locator('.builder-job').first().waitFor()
+  })
+}
 
 async function pagesWithLookup({ page, step, look, start, append, fill, select, counts, create, button, dialog, rows, remote }) {
   await step('a connection is set up midway, and the pages of its API are looked up in a table', async () => {

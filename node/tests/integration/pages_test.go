@@ -28,7 +28,7 @@ func (a *itemsAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	query, total := r.URL.Query(), int(a.total.Load())
 	from, _ := strconv.Atoi(cmp.Or(query.Get("offset"), query.Get("cursor")))
 	if page, err := strconv.Atoi(query.Get("page")); err == nil {
-		from = (page - 1) * 100
+		from = max(page-1, 0) * 100
 	}
 	switch {
 	case r.URL.Path != "/v1/items" || query.Get("shop") != "a&b", a.flaw == "400 at the end" && from > total:

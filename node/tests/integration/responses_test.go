@@ -238,8 +238,8 @@ func rejectErrorDocuments(s *site, api *accountsAPI) {
 	s.failed("rejected login")
 	api.respond("Wait", `{"id":1}`)
 	s.equal("the file has waited for the login", s.await(integrations.RunDone).Counts, integrations.Counts{Read: 1, Written: 1})
-	s.deployAccounts("contacts', error_response: reject}", "contacts'}")
-	s.drop("released.csv", contactHeader+"Acme,p0,1\n")
+	s.deployAccounts("contacts', error_response: reject}", "contacts', error_response: accept}")
+	s.drop("accepted.csv", contactHeader+"Acme,p0,1\n")
 	s.done(1, 0, 0)
 	api.respond("Good", `{"result":{"code":"A"}}`)
 	s.deployAccounts("contacts', error_response: reject}", "contacts'}\n    success_when: {field: result.code, is: equal, value: A}")
@@ -296,6 +296,15 @@ func useSOAPResponse(s *site, api *accountsAPI) {
 	s.done(1, 0, 1)
 	s.resend(s.rejected(3, "T2"), "")
 	s.equal("received", api, "[Acme Bolt] [Ann@1-T1 Bob@2-T3]")
+
+	s.serve("erp", fmt.Sprintf("soap: {wsdl: %q}", s.read("../services/testdata/zato/stock.wsdl")),
+		respond(200, strings.Replace(envelope, "%d</total>", "</total><errorMessage>out of stock</errorMessage>", 1), "Content-Type", "text/xml"))
+	s.drop("b.csv", contactHeader+"Core,Cy,1\n")
+	s.done(0, 0, 1)
+	s.rejected(2, "out of stock")
+	s.deployAccounts("# between", strings.Replace(reserve, "Reserve}", "Reserve, error_response: accept}", 1))
+	s.drop("c.csv", contactHeader+"Dyn,Dan,1\n")
+	s.done(1, 0, 0)
 }
 
 func continueInNextFile(s *site, api *accountsAPI) {

@@ -280,6 +280,7 @@ export const builder = {
   'builder.request.records': 'Liste in der Antwort',
   'builder.required': 'erforderlich',
   'builder.response': 'Antwort an den Absender',
+  'builder.response.acceptErrors': 'Auch wenn die Antwort einen Fehler meldet',
   'builder.response.example': 'Beispielantwort',
   'builder.response.example.help': 'Fügen Sie eine JSON- oder XML-Antwort ein. Sie liefert die Felder und ersetzt die echte Antwort in der Vorschau, die nichts sendet. Ein Feld, das hier leer ist, darf leer sein oder fehlen. Sie ist für alle sichtbar, die Code lesen dürfen.',
   'builder.response.field.location': 'Location-Header',

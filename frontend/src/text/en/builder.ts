@@ -279,6 +279,7 @@ export const builder = {
   'builder.request.records': 'List in the response',
   'builder.required': 'required',
   'builder.response': 'Response to the sender',
+  'builder.response.acceptErrors': 'Also if the response reports an error',
   'builder.response.example': 'Example response',
   'builder.response.example.help': 'Paste a JSON or XML response. It provides the fields, and stands in for the real one in the preview, which sends nothing. A field that is empty here may be empty or absent. Anyone who can read code will see it.',
   'builder.response.field.location': 'Location header',

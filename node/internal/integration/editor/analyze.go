@@ -62,6 +62,9 @@ func (e Editor) analyze(ctx context.Context, in integrations.AnalyzeRequest, out
 		out.Questions = append(out.Questions, model.Problem{At: "source.columns", Code: "fixed_columns", Message: message})
 		return nil
 	}
+	if err := judgePasted(*source, s); err != nil {
+		return err
+	}
 	records, found, err := e.fieldsOf(ctx, *source, s)
 	if err != nil {
 		return err
@@ -210,7 +213,7 @@ func (e Editor) findLists(ctx context.Context, m *model.Model, s integrations.Sa
 	whole := clone(*m).Source
 	whole.Records, whole.Fields = "", nil
 	if whole.Request != nil {
-		whole.Request.Records, whole.Request.Paging = "", nil
+		whole.Request.Records, whole.Request.Paging, whole.Request.AllowPartial = "", nil, true
 	}
 	documents, found, err := e.fieldsOf(ctx, whole, s) // after an error, reading the records reports the cause
 	if err != nil || !choose || len(documents) > 1 {
@@ -228,11 +231,11 @@ func (e Editor) findLists(ctx context.Context, m *model.Model, s integrations.Sa
 	return found.Lists
 }
 
-// widestList returns the outermost list that has the most fields, or "". A list of links has no records.
+// widestList returns the outermost list that has the most fields, or "". Links and errors are no records.
 func widestList(fields []model.SourceField) (widest string) {
 	counts := map[string]int{}
 	for _, f := range fields {
-		if name, _, ok := strings.Cut(f.Path, "[]."); ok && !isLinkList(fields, name) {
+		if name, _, ok := strings.Cut(f.Path, "[]."); ok && !isLinkList(fields, name) && name != "errors" {
 			list := name + "[]"
 			if counts[list]++; counts[list] > counts[widest] {
 				widest = list
@@ -260,10 +263,6 @@ func (e Editor) fieldsOf(ctx context.Context, source model.Source, s integration
 // read returns the first records of a sample, whatever their fields are. There is at least one.
 func (e Editor) read(ctx context.Context, source model.Source, s integrations.Sample) ([]json.RawMessage, error) {
 	source.Fields, source.OnEmpty = nil, ""
-	if source.Request != nil { // the fields are needed before the paging is set
-		source.Request = new(*source.Request)
-		source.Request.AllowPartial = true
-	}
 	data, err := e.run(ctx, model.Model{Version: model.Version, Source: source}, s)
 	switch {
 	case err != nil:

@@ -163,7 +163,7 @@ func toTwoTables(m *model.Model) {
 	lines.SQL.Table, lines.SQL.Mode = lines.SQL.Table+"_lines", "replace"
 }
 
-func newRequest() *model.HTTP { return &model.HTTP{Method: "POST", ErrorResponse: "reject"} }
+func newRequest() *model.HTTP { return &model.HTTP{Method: "POST"} }
 
 func toAPI(m *model.Model) {
 	m.Targets = append(m.Targets, model.Target{Name: "api", Connection: m.Name + ".api", HTTP: newRequest()})

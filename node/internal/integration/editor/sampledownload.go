@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
 	"signalbox.internal/node/internal/payload/archive"
@@ -20,10 +19,10 @@ import (
 
 // response is the start of what a source's request returns.
 type response struct {
-	Name    string `json:"name"`
-	Content []byte `json:"content"`
-	Labeled bool   `json:"labeled"` // its character set is declared
-	Link    string `json:"link"`    // the header
+	Name    string            `json:"name"`
+	Content []byte            `json:"content"`
+	Labeled bool              `json:"labeled"` // its character set is declared
+	Headers map[string]string `json:"headers"`
 }
 
 // responseOf returns the response of a request whose format or sheet can be chosen, or else nothing. After a failure,
@@ -36,7 +35,7 @@ func (e Editor) responseOf(ctx context.Context, source model.Source, s integrati
 		return response{Name: s.Name, Content: s.Content}
 	}
 	request := *source.Request
-	request.Records = ""
+	request.Records, request.AllowPartial = "", true
 	records, err := e.read(ctx, model.Source{Job: source.Job, Zone: source.Zone, Request: &request, Format: "json", Probe: true}, s)
 	if err != nil || json.Unmarshal(records[0], &r) != nil {
 		return response{}
@@ -98,21 +97,6 @@ func startOf(content io.ReadCloser, err error) []byte {
 	defer content.Close()
 	start, _ := io.ReadAll(io.LimitReader(content, trial.MaxSample))
 	return start
-}
-
-// proposePaging sets the paging that a response shows, unless the further pages cannot be read with it.
-func (e Editor) proposePaging(ctx context.Context, source *model.Source, s integrations.Sample, r response) {
-	request := source.Request
-	if len(r.Content) == 0 || generate.Downloads(*source) || request.Paging != nil || request.AllowPartial {
-		return
-	}
-	request.Paging = propose.Paging(r.Content, request.Records, r.Link)
-	if request.Paging == nil || !s.Fetch {
-		return
-	}
-	if _, err := e.read(ctx, *source, s); err != nil {
-		request.Paging = nil
-	}
 }
 
 // downloadName returns an example of the name of a download.

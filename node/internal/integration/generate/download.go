@@ -3,6 +3,7 @@ package generate
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"signalbox.internal/node/internal/integration/model"
@@ -60,6 +61,26 @@ func (g *generator) checkFiles() {
 	}
 }
 
+var fixedExtension = regexp.MustCompile(`\.(\w+)$`)
+
+// storedExtensions returns the extensions of the names under which targets store every download unchanged.
+func storedExtensions(m model.Model) (extensions []string) {
+	for _, t := range m.Targets {
+		out := t.File
+		if t.Mail != nil {
+			out = t.Mail.Attachment
+		}
+		isRouted := (t.When != nil || t.Otherwise) && len(m.Targets) > 1
+		if out == nil || out.Format != "bytes" || out.PGP != nil || isRouted || m.Source.Entries != "" {
+			continue
+		}
+		if match := fixedExtension.FindStringSubmatch(out.Name); match != nil {
+			extensions = append(extensions, match[1])
+		}
+	}
+	return extensions
+}
+
 func (g *generator) download() deferred {
 	r, s, before := *g.m.Source.Request, runScope(), g.errors
 	records := r.Records
@@ -71,7 +92,7 @@ func (g *generator) download() deferred {
 	if g.errors > before {
 		return func() string { return "() => []" }
 	}
-	o.option("allowPartial", r.AllowPartial)
+	o.option("extensions", storedExtensions(g.m))
 	o.option("probe", g.m.Source.Probe)
 	o = append(o, g.readingOptions("source.request.records", records)...)
 	return g.reading("download", o)

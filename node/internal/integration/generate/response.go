@@ -44,6 +44,9 @@ func (g *generator) responseOptions(t *target) (o object) {
 	if t.HTTP != nil {
 		o.option("errorResponse", g.choice(t.at+".http.error_response", t.HTTP.ErrorResponse, "reject, accept"))
 	}
+	if t.SOAP != nil {
+		o.option("errorResponse", g.choice(t.at+".soap.error_response", t.SOAP.ErrorResponse, "reject, accept"))
+	}
 	if t.SuccessWhen != nil {
 		o.set("successWhen", g.successCondition(t))
 	}
@@ -60,24 +63,58 @@ func (g *generator) successCondition(t *target) string {
 		inner.declare(inner.path("", f.Path), responseOrigin(f))
 	}
 	s := recordScope()
-	code := inner.condition(s, t.at+".success_when", *t.SuccessWhen)
+	code := inner.forEveryElement(s, t.at+".success_when", *t.SuccessWhen)
 	g.report, g.module = inner.report, inner.module
 	return s.arrow(nil, code)
+}
+
+// forEveryElement returns a condition that must hold for each element of the lists that its paths pass through.
+// Parts that concern the same list are tested together, so that "any" can hold differently for each element.
+func (g *generator) forEveryElement(s scope, at string, c model.Condition) string {
+	var lists, paths []model.Path
+	for _, text := range conditionPaths(c) {
+		p := new(report).path("", text)
+		_, rest := g.locate(s, p)
+		if inner := listsOf(rest); len(inner) > 0 {
+			lists, paths = appendPath(lists, p[:len(p)-len(rest)+len(inner[0])]), append(paths, p)
+		}
+	}
+	s.depth++
+	parts, name, operator := c.All, ".all", " && "
+	if len(c.Any) > 0 {
+		parts, name, operator = c.Any, ".any", " || "
+	}
+	switch hasOnlyParts := c.Field == "" && c.Expression == "" && len(parts) == len(c.All)+len(c.Any); {
+	case s.depth > maxNesting || len(parts) > maxArguments: // condition reports it
+	case len(lists) == 1:
+		from, rest := g.locate(s, lists[0])
+		inner, blank := s.enter(lists[0]), "{}"
+		if slices.ContainsFunc(paths, func(p model.Path) bool { return len(p) == len(lists[0]) }) {
+			blank = `""` // the elements are single values
+		}
+		test := arrow(inner.item()+": "+g.importType("Data"), g.forEveryElement(inner, at, c))
+		return g.call("everyElement", g.access(from, rest[:len(rest)-1]), blank, test)
+	case len(lists) > 1 && hasOnlyParts:
+		codes := make([]string, len(parts))
+		for i, part := range parts {
+			codes[i] = g.forEveryElement(s, index(at+name, i), part)
+		}
+		return "(" + strings.Join(codes, operator) + ")"
+	}
+	s.depth--
+	return g.condition(s, at, c)
 }
 
 func responseOrigin(f model.SourceField) origin {
 	return origin{operand: operand{typ: f.Type, notation: plain}, added: true, optional: true}
 }
 
-// checkResponseSettings reports the settings that do not suit a target. A warning would only distract from its errors.
-func (g *generator) checkResponseSettings(t *target, isValid bool) {
+// checkResponseSettings reports the settings that do not suit a target.
+func (g *generator) checkResponseSettings(t *target) {
 	if t.HTTP == nil && t.SOAP == nil {
 		g.onlyWith(t.at+".response", t.Response != "", "http, soap")
 		g.onlyWith(t.at+".response_example", t.ResponseExample != "", "http, soap")
 		g.onlyWith(t.at+".success_when", t.SuccessWhen != nil, "http, soap")
-	}
-	if isValid && t.HTTP != nil && t.HTTP.ErrorResponse == "" && t.SuccessWhen == nil {
-		g.warn(t.at+".http.error_response", "response_unchecked")
 	}
 }
 

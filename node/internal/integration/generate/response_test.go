@@ -28,7 +28,12 @@ func TestProblemsOfResponses(t *testing.T) {
 		"per run": {
 			listed + targets(first, "{name: b, connection: c, file: {name: '{$a.id}', format: json}, unchanged: true}"), "targets.1.file.name field_per_run",
 		},
-		"released":  {targets("{name: a, connection: c, http: {method: POST}}"), "targets.0.http.error_response response_unchecked"},
+		"default": {targets("{name: a, connection: c, http: {method: POST}}"), ""},
+		"lists":   {targets("{name: a, connection: c, http: {method: POST}, success_when: {all: [{field: 'a[].b[].c', is: empty}, {field: 'd[]', is: empty}]}}"), ""},
+		"two lists": {
+			targets("{name: a, connection: c, http: {method: POST}, success_when: {field: 'a[].b', is: equal, other: 'c[].d'}}"),
+			"targets.0.success_when.field field_repeated; targets.0.success_when.other field_repeated",
+		},
 		"condition": {targets("{name: a, connection: c, http: {method: POST}, success_when: {field: ok, is: equal}}"), "targets.0.success_when.value required"},
 	} {
 		problems := Validate(mustParse(t, "name: a\nsource: {channel: {security: key}}\n"+c.text))

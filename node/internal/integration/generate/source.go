@@ -137,7 +137,6 @@ func (g *generator) reader() deferred {
 	case source.Request != nil:
 		function = "pages"
 		o, params = g.request("source.request", source.Request), g.parameters(s, "source.request.params", source.Request.Params)
-		o.option("allowPartial", source.Request.AllowPartial)
 	default:
 		return g.message()
 	}
@@ -231,6 +230,7 @@ func (g *generator) request(at string, r *model.Request) (o object) {
 	if r.Paging != nil {
 		o.set("paging", g.paging(at+".paging", r.Paging).String())
 	}
+	o.option("allowPartial", r.AllowPartial)
 	return o
 }
 

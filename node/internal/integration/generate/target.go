@@ -45,7 +45,6 @@ func (g *generator) targets() (codes []string) {
 		if t.Otherwise && !slices.ContainsFunc(earlier, func(e model.Target) bool { return e.When != nil }) {
 			g.fail(t.at+".otherwise", "otherwise")
 		}
-		before := g.errors
 		writer := g.queuedWriter(t)
 		var o object
 		o.set("name", quote(t.Name))
@@ -54,7 +53,7 @@ func (g *generator) targets() (codes []string) {
 		o.option("otherwise", t.Otherwise)
 		o.set("map", g.inParts(t, g.mapFunction(t)))
 		o.set("writer", writer)
-		g.checkResponseSettings(t, g.errors == before)
+		g.checkResponseSettings(t)
 		g.setSourceKeys(t, &o)
 		g.finishMirror(t, &o)
 		g.finishTarget(i, t, &o)

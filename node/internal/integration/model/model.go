@@ -87,7 +87,7 @@ type Request struct {
 	Records    string           `json:"records,omitempty"` // path of the list in the response
 	Paging     *Paging          `json:"paging,omitempty"`
 
-	AllowPartial bool `json:"allow_partial,omitempty"` // a source's last response may announce further records
+	AllowPartial bool `json:"allow_partial,omitempty"` // the last response may announce further records, or report an error in addition to its records
 }
 
 // Paging describes how to request the next page.

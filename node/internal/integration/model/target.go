@@ -59,13 +59,14 @@ type HTTP struct {
 	MediaType string `json:"media_type,omitempty"`
 	Operation string `json:"operation,omitempty"` // its ID in an OpenAPI document
 
-	// ErrorResponse is reject or accept (the default). It applies to a 2xx response whose body reports an error.
+	// ErrorResponse is reject (the default) or accept. It applies to a 2xx response whose body reports an error.
 	ErrorResponse string `json:"error_response,omitempty"`
 }
 
 // SOAP calls an operation once per result.
 type SOAP struct {
-	Operation string `json:"operation"`
+	Operation     string `json:"operation"`
+	ErrorResponse string `json:"error_response,omitempty"` // as in [HTTP]; a fault always fails
 }
 
 // Output is a file or an attachment.

@@ -104,6 +104,7 @@ func Operations(tempDir string) map[string]service.Operation {
 		"records.unpack":        operation(sessions, (*session).unpack),
 		"records.collected":     operation(sessions, (*session).collected),
 		"records.fold":          fold,
+		"records.judge":         judge,
 	}
 }
 

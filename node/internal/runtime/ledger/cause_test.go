@@ -27,7 +27,7 @@ func TestCausesMatchTheSDK(t *testing.T) {
 		`lab: the receiver did not acknowledge the message,`:   {"hl7", "${connection}: the receiver did not acknowledge the message", "hl7_unacknowledged map[]"},
 		`smtp: the server did not confirm the mail, so it`:     {"mail", "${connection}: the server did not confirm the mail", "mail_unconfirmed map[]"},
 		`smtp: the server rejected the addressee a@b (550 no)`: {"mail", "the server rejected the addressee ${shown(addresses)} (${code} ", "recipient_rejected map[recipients:a@b]"},
-		`crm: the response reports a failure: {"ok":false}`:    {"errordocument", "${report.connection}: the response reports a failure: ${", `response_error map[value:{"ok":false}]`},
+		`crm: the response reports a failure: {"ok":false}`:    {"../verdict/write.go", `"the response reports a failure"`, `response_error map[value:{"ok":false}]`},
 		`account: the request succeeded, but its response lacks the field id (it is empty); a resend`: {
 			"latemapping", "${name}: the request succeeded, but its response lacks the field ${path} (${found})", "response_field map[field:id target:account]",
 		},

@@ -5,23 +5,23 @@ import { t } from '../../../text'
 import { Condition } from './Condition'
 import { EditingContext, useEditing } from './context'
 import { KindSelect, More, Text } from './controls'
-import { responseName, successChecks, successCheckOf, withSuccessCheck } from './responses'
+import { acceptsErrors, responseName, successChecks, successCheckOf, withAcceptedErrors, withSuccessCheck } from './responses'
 import { AddedName } from './StepSettings'
 
 export function ResponseSettings({ index, target }: { index: number; target: IntegrationTarget }) {
   const editing = useEditing()
-  const { draft: { model, preview }, problems, set } = editing
+  const { draft: { model, preview }, set } = editing
   const at = ['targets', index]
   const check = successCheckOf(target)
   const isUsed = target.response !== undefined
-  const isUnchecked = problems.some((one) => one.at === `targets.${index}.http.error_response`)
   const own = preview?.stages.at(-1)?.responses?.[index]?.own ?? []
   return (
-    <More title={t('builder.response.title')} open={isUsed || isUnchecked || check === 'condition' || index < model.targets.length - 1}>
-      <KindSelect label="builder.response.success" group="success" kinds={successChecks(target)} value={check} onChange={(next) => set(at, withSuccessCheck(target, next))} />
+    <More title={t('builder.response.title')} open={isUsed || check !== 'errors' || index < model.targets.length - 1}>
+      <KindSelect label="builder.response.success" group="success" kinds={successChecks} value={check} onChange={(next) => set(at, withSuccessCheck(target, next))} />
       {target.success_when && (
         <EditingContext value={{ ...editing, fields: own, examples: new Map() }}>
           <Condition at={[...at, 'success_when']} />
+          <Checkbox label={t('builder.response.acceptErrors')} checked={acceptsErrors(target)} onChange={(event) => set(at, withAcceptedErrors(target, event.currentTarget.checked))} />
         </EditingContext>
       )}
       <Checkbox

@@ -6,14 +6,15 @@ import { fieldsOfTarget, responseName, successCheckOf, successChecks, withSucces
 
 const released: IntegrationTarget = { name: 'api', http: { method: 'POST' } }
 
-test('every check of a response can be chosen, also the one that a released target has in effect', () => {
-  expect(successCheckOf(released)).toBe('unset')
-  for (const check of ['errors', 'condition', 'status'] as const) {
-    const chosen = withSuccessCheck(withSuccessCheck(released, 'condition'), check)
-    expect(successCheckOf(chosen)).toBe(check)
-    expect(successChecks(chosen)).not.toContain('unset')
+test('every check of a response can be chosen, and only the status needs a setting', () => {
+  for (const target of [released, { name: 'erp', soap: { operation: 'Create' } }]) {
+    expect(successCheckOf(target)).toBe('errors')
+    for (const check of successChecks) {
+      const chosen = withSuccessCheck(withSuccessCheck(target, 'status'), check)
+      expect(successCheckOf(chosen)).toBe(check)
+      expect((chosen.http ?? chosen.soap)?.error_response).toBe(check === 'status' ? 'accept' : undefined)
+    }
   }
-  expect(withSuccessCheck({ name: 'erp', soap: { operation: 'Create' } }, 'condition').http).toBeUndefined()
 })
 
 test('a response gets a name that is free', () => {

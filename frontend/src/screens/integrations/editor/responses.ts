@@ -2,25 +2,21 @@
 import type { IntegrationModel, IntegrationSourceField, IntegrationStage, IntegrationTarget } from '../../../api/types'
 import { freeName, put } from './draft'
 
-/** `unset` is the state of an integration from an earlier release, which accepts every response and gets a warning. */
-export type SuccessCheck = 'errors' | 'condition' | 'status' | 'unset'
+export const successChecks = ['errors', 'condition', 'status'] as const
+export type SuccessCheck = typeof successChecks[number]
 
-export function successCheckOf({ http, success_when }: IntegrationTarget): SuccessCheck {
-  if (success_when) return 'condition'
-  if (!http || http.error_response === 'accept') return 'status'
-  return http.error_response === 'reject' ? 'errors' : 'unset'
+export const acceptsErrors = ({ http, soap }: IntegrationTarget): boolean => (http ?? soap)?.error_response === 'accept'
+
+export const withAcceptedErrors = (target: IntegrationTarget, accepts: boolean): IntegrationTarget =>
+  put(target, [target.http ? 'http' : 'soap', 'error_response'], accepts ? 'accept' : undefined)
+
+export function successCheckOf(target: IntegrationTarget): SuccessCheck {
+  if (target.success_when) return 'condition'
+  return acceptsErrors(target) ? 'status' : 'errors'
 }
 
-/** A SOAP server reports errors as faults, which always fail. */
-export function successChecks(target: IntegrationTarget): SuccessCheck[] {
-  if (!target.http) return ['status', 'condition']
-  return successCheckOf(target) === 'unset' ? ['unset', 'errors', 'condition', 'status'] : ['errors', 'condition', 'status']
-}
-
-export function withSuccessCheck(target: IntegrationTarget, check: SuccessCheck): IntegrationTarget {
-  const next = put(target, ['success_when'], check === 'condition' ? { is: 'equal' } : undefined)
-  return target.http ? put(next, ['http', 'error_response'], check === 'errors' ? 'reject' : 'accept') : next
-}
+export const withSuccessCheck = (target: IntegrationTarget, check: SuccessCheck): IntegrationTarget =>
+  withAcceptedErrors(put(target, ['success_when'], check === 'condition' ? { is: 'equal' } : undefined), check === 'status')
 
 /** The names of the fields that steps and responses add. */
 export const addedNames = ({ steps = [], targets }: IntegrationModel): (string | undefined)[] =>

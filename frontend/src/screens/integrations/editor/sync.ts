@@ -33,7 +33,7 @@ const operations: { [A in Action]: (cluster: string, input: { body: Bodies[A] },
 const signature = (...values: unknown[]): string => JSON.stringify(values, (_, value: unknown) => value || undefined)
 
 const readingOf = ({ source: s }: IntegrationModel): string =>
-  signature(s.format, s.attachments, s.records, s.delimiter, s.charset, s.sheet, s.columns, s.entries, s.entry_charset, s.no_header, s.skip, s.skip_last, s.footer, s.quote, s.byte_positions, s.record_length, s.decimal, s.date_format, s.fields?.flatMap(({ path, read }) => (read ? [path, read] : [])).join())
+  signature(s.request?.paging?.style, s.request?.allow_partial, s.format, s.attachments, s.records, s.delimiter, s.charset, s.sheet, s.columns, s.entries, s.entry_charset, s.no_header, s.skip, s.skip_last, s.footer, s.quote, s.byte_positions, s.record_length, s.decimal, s.date_format, s.fields?.flatMap(({ path, read }) => (read ? [path, read] : [])).join())
 
 export const originOf = ({ source: s }: IntegrationModel): string => signature(s.query, s.request, s.job?.['payload'], s.records, isDownload(s))
 

@@ -6,4 +6,4 @@ export { at, expectAnyValue, expectFields, hl7Values, list, nonEmpty, optional, 
 export { hl7Field, hl7Segment, hl7Segments } from "./hl7segments";
 export { hl7Repetitions } from "./hl7repetitions";
 export { xmlText } from "./xmltext";
-export { fromResponse, pendingValue, withoutResponses } from "./responsefields";
+export { everyElement, fromResponse, pendingValue, withoutResponses } from "./responsefields";

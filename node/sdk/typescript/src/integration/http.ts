@@ -1,18 +1,19 @@
 import { type Ctx, form, type HttpOptions, type HttpResponse, ServiceError } from "@signalbox/sdk";
-import { errorIn, reportedFailure } from "./errordocument";
 import { Invalid } from "./errors";
 import { withIntent } from "./intent";
 import { describeValues, detailsOf, rejecting, unsendable } from "./refusal";
-import { documentOf, fieldsOf, isXML } from "./responsefields";
-import { apiFailure, refusalText, statusFailure, withoutNulls } from "./responses";
-import { repeating } from "./temporary";
+import { withoutNulls } from "./requests";
+import { documentOf, fieldsOf } from "./responsefields";
 import type { Data, Meta, RequestWriter, RunInfo, Writer } from "./types";
+import { judge, repeating } from "./verdict";
 
 /** The settings that HTTP and SOAP targets share. */
 export interface RequestTargetOptions {
   connection: string;
   /** Gets the fields of a response with a successful status. If it is false, the request has failed. */
   successWhen?: (response: Data, meta: Meta, ctx: Ctx) => boolean;
+  /** With `reject`, the default, a request has failed if its response reports an error despite a successful status. */
+  errorResponse?: "reject" | "accept";
   /** Later targets use the response. */
   returnsResponse?: boolean;
 }
@@ -22,8 +23,6 @@ export interface HttpTargetOptions extends RequestTargetOptions {
   method: string;
   path?: string;
   mediaType?: string;
-  /** With `reject`, a request has failed if its response reports an error despite a successful status. */
-  errorResponse?: "reject" | "accept";
 }
 
 type Send = ReturnType<RequestWriter["start"]>;
@@ -34,12 +33,6 @@ function requestBody({ json, blob }: Data, contentType: string): HttpOptions {
   if (/[/+]xml\b/i.test(contentType)) return { xml: json, contentType };
   if (/x-www-form-urlencoded/i.test(contentType)) return { text: form.format(withoutNulls(json)), contentType };
   return /^multipart\//i.test(contentType) ? { multipart: json ?? {}, contentType } : { json: json ?? {}, contentType };
-}
-
-/** A missing resource concerns one record only if the request names it. A conflict with Retry-After is temporary. */
-function refusesContent({ status, headers }: HttpResponse, namesResource: boolean): boolean {
-  if (status === 404 || status === 410) return namesResource;
-  return [400, 409, 412, 413, 414, 422].includes(status) && headers["retry-after"] === undefined;
 }
 
 function checkRequest(placeholders: readonly string[], { params = {}, headers = {} }: Data): void {
@@ -53,36 +46,30 @@ function checkRequest(placeholders: readonly string[], { params = {}, headers = 
 
 const cannotEncode = (error: ServiceError): boolean => unsendable(error) || error.code === "xml.value";
 
-/** Returns a response that states that the request was processed. */
-function request({ connection, method, path = "", mediaType = "" }: HttpTargetOptions, ctx: Ctx, result: Data, key: string): HttpResponse {
-  const headers = withoutNulls(result.headers);
-  if (!Object.keys(headers).some((name) => name.toLowerCase() === "idempotency-key")) headers["Idempotency-Key"] = key;
-  const response = rejecting(cannotEncode, () => ctx.conn.http(connection).request({
-    method, path, headers, params: withoutNulls(result.params), query: withoutNulls(result.query), ...requestBody(result, mediaType),
-  }));
-  // Only 303 states that the request was processed. A 302 often leads to a login page.
-  const redirect = response.redirects?.find((step) => step.method !== method.toUpperCase());
-  if (redirect !== undefined && redirect.status !== 303) {
-    throw apiFailure(connection, `the API redirected the request with ${redirect.status}, which drops its body; check the URL and the credentials`);
-  }
-  if (response.ok || redirect !== undefined) return response;
-  const refused = refusesContent(response, (result.params ?? result.query) !== undefined);
-  // Waiting does not correct a token from the record or from a stored response.
-  const hasOwnLogin = Object.keys(headers).some((name) => name.toLowerCase() === "authorization");
-  throw refused ? new Invalid(refusalText(connection, response)) : statusFailure(connection, response, hasOwnLogin);
-}
+const hasHeader = (headers: Data, name: string): boolean => Object.keys(headers).some((one) => one.toLowerCase() === name);
 
-/** Returns the fields of a response, unless it reports a failure. */
-function readResponse(options: HttpTargetOptions, { ctx, meta }: RunInfo, result: Data, response: HttpResponse): Data {
-  const { connection, errorResponse, successWhen } = options;
-  const seeOther = response.redirects?.find(({ status }) => status === 303);
-  const document = response.ok ? documentOf(response) : undefined;
-  const fields = fieldsOf(document, seeOther?.status ?? response.status, seeOther?.location ?? response.headers.location);
-  // After a 303, the document is that of another request.
-  const error = errorResponse === "reject" && !seeOther ? errorIn(document, result.json, isXML(response)) : undefined;
-  if (error === undefined && (successWhen?.(fields, meta, ctx) ?? true)) return fields;
-  const isPartial = seeOther !== undefined || (Array.isArray(document) && document.length > 1);
-  throw reportedFailure({ connection, retryAfter: response.headers["retry-after"], isPartial }, error ?? document);
+/** Sends a result, and returns the fields of the response if something uses them. */
+function request(options: HttpTargetOptions, { ctx, meta }: RunInfo, result: Data, key: string): Data {
+  const { connection, method, path = "", mediaType = "", errorResponse, successWhen, returnsResponse } = options;
+  const own = withoutNulls(result.headers);
+  const response: HttpResponse = rejecting(cannotEncode, () => ctx.conn.http(connection).request({
+    method, path, headers: hasHeader(own, "idempotency-key") ? own : { ...own, "Idempotency-Key": key },
+    params: withoutNulls(result.params), query: withoutNulls(result.query), ...requestBody(result, mediaType),
+  }));
+  const { status, headers, redirects, json, text, base64 } = response;
+  const check = (unmet: boolean): unknown => judge(connection, { status, headers, redirects, json, text, base64 }, {
+    role: "target",
+    request: {
+      method, unmet, sent: [result.json, result.query], acceptErrors: errorResponse === "accept",
+      namesResource: (result.params ?? result.query) !== undefined, ownLogin: hasHeader(own, "authorization"),
+    },
+  });
+  if (!response.ok || text !== "" || redirects !== undefined) check(false); // an empty success has nothing to judge
+  if (!returnsResponse && successWhen === undefined) return undefined;
+  const seeOther = redirects?.find((step) => step.status === 303);
+  const fields = fieldsOf(response.ok ? documentOf(response) : undefined, seeOther?.status ?? status, seeOther?.location ?? headers.location);
+  if (successWhen && !successWhen(fields, meta, ctx)) check(true);
+  return fields;
 }
 
 /** Returns no response, instead of failing, if a successful one exceeds the connection's limit. A retry would repeat the request. */
@@ -101,17 +88,12 @@ function allowingLarge({ returnsResponse, successWhen }: RequestTargetOptions, s
 
 /** Sends each result, `{ params, query, headers, json | blob }`, as a request with an Idempotency-Key. */
 export function toHttp(options: HttpTargetOptions): Writer {
-  const { connection, method, path = "", mediaType = "", errorResponse = "accept", successWhen, returnsResponse = false } = options;
+  const { connection, method, path = "", mediaType = "", errorResponse = "reject", successWhen } = options;
   const placeholders = [...path.matchAll(/\{([^{}]+)\}/g)].map((match) => match[1]!);
-  const isRead = returnsResponse || errorResponse === "reject" || successWhen !== undefined;
   const writer: Writer = {
     kind: "request",
     check: (result) => { checkRequest(placeholders, result); },
-    start: (run) => allowingLarge(options, (result, key) => {
-      if (isRead) return repeating(() => readResponse(options, run, result, request(options, run.ctx, result, key)));
-      request(options, run.ctx, result, key);
-      return undefined;
-    }),
+    start: (run) => allowingLarge(options, (result, key) => repeating(connection, () => request(options, run, result, key))),
   };
   return withIntent(writer, { kind: "http", settings: { connection, method, path, media_type: mediaType, error_response: errorResponse }, successWhen });
 }
@@ -126,15 +108,19 @@ function blamesRequest(error: ServiceError): boolean {
 
 /** Calls a SOAP operation with each result as its body. */
 export function toSoap(options: RequestTargetOptions & { operation: string }): Writer {
-  const { connection, operation, successWhen } = options;
+  const { connection, operation, errorResponse = "reject", successWhen } = options;
   const writer: Writer = {
     kind: "request",
-    start: ({ ctx, meta }) => allowingLarge(options, (body, key) => repeating(() => {
+    start: ({ ctx, meta }) => allowingLarge(options, (body, key) => repeating(connection, () => {
       const response = rejecting(blamesRequest, () => ctx.conn.soap(connection).call({ operation, body, httpHeaders: { "Idempotency-Key": key } }));
+      const check = (unmet: boolean): unknown => judge(connection, { status: response.status, headers: response.httpHeaders, json: response.body }, {
+        role: "target", request: { unmet, sent: body, acceptErrors: errorResponse === "accept" },
+      });
+      check(false);
       const fields = fieldsOf(response.body, response.status, response.httpHeaders?.location);
-      if (successWhen?.(fields, meta, ctx) ?? true) return fields;
-      throw reportedFailure({ connection, retryAfter: response.httpHeaders?.["retry-after"] }, response.body);
+      if (successWhen && !successWhen(fields, meta, ctx)) check(true);
+      return fields;
     })),
   };
-  return withIntent(writer, { kind: "soap", settings: { connection, operation }, successWhen });
+  return withIntent(writer, { kind: "soap", settings: { connection, operation, error_response: errorResponse }, successWhen });
 }

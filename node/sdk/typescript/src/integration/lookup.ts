@@ -6,11 +6,12 @@ import { columnsOf, type LookupTable, mysqlValue } from "./lookupsql";
 import { type ColumnNotation, LookupNotation } from "./notation";
 import { select } from "./query";
 import { describeValues, invalidValue, rejecting, unsendable } from "./refusal";
-import { bodyOf, type GetOptions, getRecords, recordsOf, refusalText, splitParams } from "./responses";
+import { bodyOf, type GetOptions, readRecords, splitParams } from "./requests";
 import { quoteName, quoteTable } from "./statements";
 import { addField, compute } from "./steps";
 import { recoverably } from "./transaction";
 import type { Data, Meta, RunInfo, Step, Transform } from "./types";
+import { repeating } from "./verdict";
 
 /** The settings of a lookup, with one of table, query and request. */
 export interface LookupOptions {
@@ -49,18 +50,19 @@ function inTable(run: RunInfo, table: LookupTable): Find {
   };
 }
 
-const byRequest = (ctx: Ctx, request: GetOptions): Find => (params) => {
+const byRequest = (ctx: Ctx, request: GetOptions, { fields, onSeveral }: LookupOptions): Find => (params) => {
   if (anyEmpty(params)) return [];
   const { connection, path = "" } = request;
-  const response = getRecords(request, () => rejecting(unsendable, () => ctx.conn.http(connection).get(path, splitParams(path, params))));
-  if ([404, 410].includes(response.status)) return [];
-  if ([400, 414, 422].includes(response.status)) throw new Invalid(refusalText(connection, response));
-  return recordsOf(request, bodyOf(connection, response)).slice(0, 2);
+  return repeating(connection, () => {
+    const response = rejecting(unsendable, () => ctx.conn.http(connection).get(path, splitParams(path, params)));
+    return readRecords(request, response, bodyOf(request, response), { role: "lookup", match: { fields, first: onSeveral === "first" } }).records.slice(0, 2);
+  });
 };
 
-function finder(run: RunInfo, { table, query, request }: LookupOptions): Find {
+function finder(run: RunInfo, options: LookupOptions): Find {
+  const { table, query, request } = options;
   if (table !== undefined) return inTable(run, table);
-  return query === undefined ? byRequest(run.ctx, request!) : byQuery(run, query.connection, query.sql);
+  return query === undefined ? byRequest(run.ctx, request!, options) : byQuery(run, query.connection, query.sql);
 }
 
 /** Returns the value of the field for a key. `rows` are its matches, if they are already known. */

@@ -6,6 +6,7 @@ import type { Begun, Ledger } from "./ledger";
 import type { MirrorCall } from "./mirrorcall";
 import type { ColumnNotation, Mismatch, RowVerdict } from "./notation";
 import type { Batch, Data, HeaderField } from "./types";
+import type { Expectation, Judged, Verdict } from "./verdict";
 
 interface Engine {
   __signalbox: { host: (op: string, args: object) => unknown };
@@ -38,6 +39,8 @@ export const checkTable = (args: object): string => (host("integration.checkTabl
 
 /** Passes a part of a rehearsal's results to the node. */
 export const reportRehearsed = (part: object): void => { host("integration.rehearsed", part); };
+
+export const judgeResponse = (response: Judged, expected: Expectation): Verdict => host("records.judge", { response, expected }) as Verdict;
 
 export const mirrorOperation = (call: MirrorCall): unknown => host("integration.mirror", call);
 
@@ -102,13 +105,6 @@ export interface GroupBatch {
   records?: Data[];
 }
 
-/** What the bytes of a download show. */
-export interface Sniffed {
-  kind: "archive" | "html" | "markup" | "json" | "";
-  endsLine: boolean;
-  utf8: boolean;
-}
-
 /** Reads, identifies and groups the records of one run outside the VM. */
 export class Records {
   readonly #session = host("records.start", {});
@@ -136,9 +132,9 @@ export class Records {
     return host("records.checkRows", { session: this.#session, args: { scope, columns, rows, first } }) as RowVerdict;
   }
 
-  /** Only with `charset` does it read more than the ends of the blob. */
-  sniff(blob: Blob, charset: boolean): Sniffed {
-    return host("records.sniff", { session: this.#session, args: { blob, charset } }) as Sniffed;
+  /** Reports what the bytes of a download show about its character set. */
+  sniff(blob: Blob): { archive: boolean; utf8: boolean } {
+    return host("records.sniff", { session: this.#session, args: blob }) as { archive: boolean; utf8: boolean };
   }
 
   /** Returns the matching files of a zip archive. */

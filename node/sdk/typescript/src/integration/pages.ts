@@ -1,9 +1,9 @@
 import { type Ctx, hash, type HttpRequest, type HttpResponse, ServiceError } from "@signalbox/sdk";
-import { Envelope } from "./envelope";
 import type { ColumnNotation } from "./notation";
 import { prefetch } from "./prefetch";
-import { apiFailure, bodyOf, type GetOptions, getRecords, recordsOf, type ResponsePath, splitParams, valuesAt } from "./responses";
+import { bodyOf, type GetOptions, readRecords, type ResponsePath, splitParams, valuesAt } from "./requests";
 import type { Data, Meta, RunInfo, Source } from "./types";
+import { apiFailure, type Progress, repeating, type Verdict } from "./verdict";
 
 /** How to request the next page. */
 export interface Paging {
@@ -21,31 +21,15 @@ export interface Paging {
 export interface PagesOptions extends GetOptions {
   params?: (meta: Meta, ctx: Ctx) => Data;
   paging?: Paging;
-  /** Accepts a last response that announces further records. */
-  allowPartial?: boolean;
   notations?: readonly ColumnNotation[];
 }
 
 const defaultMaxPages = 10_000;
 
-/** Fails a run whose reading has ended although there is evidence of further records. */
-function requireEnd({ connection, allowPartial }: PagesOptions, ending: string, evidence: string | undefined): void {
-  if (evidence === undefined || allowPartial) return;
-  throw apiFailure(connection, `the list is incomplete: ${ending}, but ${evidence}; check request.paging, or set request.allow_partial to accept this, unless a table is mirrored`);
-}
-
-/** Returns the JSON of a page. FHIR omits the list of an empty Bundle. */
-function pageOf({ connection, records }: PagesOptions, response: HttpResponse): Data {
-  const body = bodyOf(connection, response);
-  return body?.resourceType === "Bundle" && records?.[0] === "entry" ? { entry: [], ...body } : body;
-}
-
-function onlyPage(options: PagesOptions, response: HttpResponse): Data[] {
-  const body = pageOf(options, response);
-  const records = recordsOf(options, body);
-  const envelope = new Envelope(response, body, options.records);
-  requireEnd(options, "the request has no paging", envelope.nextPage() ?? envelope.flag() ?? envelope.totalAbove(envelope.size ?? 0, 1));
-  return records;
+interface Page {
+  body: Data;
+  records: Data[];
+  verdict: Verdict;
 }
 
 /** The pages of one run. */
@@ -56,9 +40,9 @@ class Pager {
   readonly #first: HttpRequest;
   readonly #digests = new Set<string>();
   #count = 0;
-  #read = 0;
-  /** Of the last page that was counted. */
-  #envelope: Envelope | undefined;
+  #read: Progress = { records: 0, pages: 0 };
+  /** The evidence of further records in the last page that was counted. */
+  #more: string | undefined;
 
   constructor(run: RunInfo, options: PagesOptions, paging: Paging, request: HttpRequest) {
     const { sizeParam, size } = paging;
@@ -74,23 +58,21 @@ class Pager {
     let longest = 0;
     let short = false;
     for (let position = start; ;) {
-      const response = this.#get(this.#at(position));
       // After their last page, some servers return an error or repeat that page.
-      const endStatuses = short ? [400, 404, 416] : [404, 416];
+      const page = this.#get(this.#at(position), this.#count === 0 ? [] : short ? [400, 404, 416] : [404, 416]);
       const later = position + (style === "page" ? 1 : longest);
-      if (this.#count > 0 && endStatuses.includes(response.status)) return this.#confirmEnd(`the next page returned ${response.status}`, start, later);
-      const body = pageOf(this.#options, response);
-      const records = recordsOf(this.#options, body);
-      const envelope = new Envelope(response, body, this.#options.records);
+      if (typeof page === "number") return this.#confirmEnd(`the next page returned ${page}`, start, later, this.#more);
+      const { body, records, verdict } = page;
+      if (this.#count === 0) this.#requireFirst(page);
       if (records.length === 0) {
         const hasList = valuesAt(body, this.#options.records ?? []).some((list) => list !== null);
-        return hasList || this.#count === 0 ? this.#end("the next page is empty", envelope) : this.#confirmEnd("the next page has no list", start, later, envelope);
+        return hasList || this.#count === 0 ? this.#end("the next page is empty", verdict.more) : this.#confirmEnd("the next page has no list", start, later, verdict.more);
       }
       if (this.#repeats(records)) {
-        if (records.length < longest) return this.#end("the last page is repeated");
+        if (records.length < longest) return this.#end("the last page is repeated", this.#more);
         throw this.#repetition();
       }
-      yield this.#counted(records, envelope);
+      yield this.#counted(page);
       short = records.length < (longest === 0 ? size : longest);
       longest = Math.max(longest, records.length);
       position += style === "page" ? 1 : records.length;
@@ -103,45 +85,75 @@ class Pager {
     const noNext = `the response has no ${style === "link" ? "next link in its body and no Link header with a next page" : `value in ${path.join(".")}`}`;
     let previous: unknown;
     for (let request = this.#first; ;) {
-      const response = this.#get(request);
-      const body = pageOf(this.#options, response);
-      const records = recordsOf(this.#options, body);
-      const envelope = new Envelope(response, body, this.#options.records);
-      const found = style === "link" ? envelope.link : valuesAt(body, path).at(-1);
-      const next = found ?? "";
+      const page = this.#get(request) as Page;
+      const { body, records, verdict } = page;
+      const next = (style === "link" ? verdict.link : this.#nextIn(body)) ?? "";
       const last = ["", false, 0].includes(next);
-      if (records.length === 0 && (last || next === previous)) return this.#end("the next page is empty", envelope);
+      if (records.length === 0 && (last || next === previous)) return this.#end("the next page is empty", verdict.more);
       if (records.length > 0 && this.#repeats(records)) throw this.#repetition();
-      yield this.#counted(records, envelope);
-      // Once the setting has led to a page, other cursors are no sign of a mistake.
-      if (found === undefined && this.#count === 1) requireEnd(this.#options, noNext, envelope.nextPage());
-      if (last) return this.#end(noNext);
+      yield this.#counted(page);
+      if (last) return this.#end(noNext, verdict.more);
       if (typeof next === "object") throw apiFailure(this.#options.connection, `${path.join(".")} is not a cursor or URL; set paging.next to a field inside it`);
       request = style === "cursor" ? this.#at(next) : this.#follow(request, String(next));
       previous = next;
     }
   }
 
-  #end(ending: string, last = this.#envelope): void {
-    const skipsRecords = (this.#paging.start ?? 0) > 1;
-    const total = last?.totalAbove(this.#read, this.#count) ?? this.#envelope?.totalAbove(this.#read, this.#count);
-    requireEnd(this.#options, `after ${this.#read} records, ${ending}`, last?.flag() ?? (skipsRecords ? undefined : total));
+  #nextIn(body: Data): Data {
+    return this.#paging.style === "link" ? undefined : valuesAt(body, this.#paging.next ?? ["next"]).at(-1);
+  }
+
+  /** Fails a run whose reading has ended although there is evidence of further records. */
+  #end(ending: string, evidence: string | undefined): void {
+    const { connection, allowPartial } = this.#options;
+    if (evidence === undefined || allowPartial) return;
+    const advice = "check request.paging, or set request.allow_partial to accept this, unless a table is mirrored";
+    throw apiFailure(connection, `the list is incomplete: after ${this.#read.records} records, ${ending}, but ${evidence}; ${advice}`);
   }
 
   /** An error or a null is the end only if the list is still available and has no later page. */
-  #confirmEnd(ending: string, first: number, later: number, last?: Envelope): void {
-    const fail = (evidence: string): void => { requireEnd(this.#options, `after ${this.#read} records, ${ending}`, evidence); };
-    const hasRecords = (position: number): boolean => {
-      const response = this.#get(this.#at(position));
-      return response.ok && recordsOf(this.#options, pageOf(this.#options, response)).length > 0;
-    };
-    this.#end(ending, last);
-    if (!hasRecords(first)) fail("the first page now fails too");
-    if (hasRecords(later)) fail("the page after it has records");
+  #confirmEnd(ending: string, first: number, later: number, evidence: string | undefined): void {
+    this.#end(ending, evidence);
+    if (this.#firstRecordAt(first) === undefined) this.#end(ending, "the first page now fails too");
+    if (this.#firstRecordAt(later) !== undefined) this.#end(ending, "the page after it has records");
   }
 
-  #get(request: HttpRequest): HttpResponse {
-    return getRecords(this.#options, () => this.#run.ctx.conn.http(this.#options.connection).request(request));
+  /** Fails if the default start has skipped a page 0. A total reveals that at the end, which a preview may not reach. */
+  #requireFirst({ records, verdict }: Page): void {
+    const { style, start } = this.#paging;
+    if (style !== "page" || start !== undefined || this.#options.allowPartial || (verdict.read?.totals && !this.#run.preview)) return;
+    const [first, zero] = [JSON.stringify(records[0]), this.#firstRecordAt(0, "is empty")];
+    // An API that counts from 1 often returns page 1 instead, whose first record may have changed meanwhile.
+    if (zero === undefined || zero === first || this.#firstRecordAt(1) !== first) return;
+    throw apiFailure(this.#options.connection, "the list is incomplete: reading starts at page 1, but page 0 has other records; set paging.start to 0, or to 1 to skip them");
+  }
+
+  /** Returns the JSON of the first record of a page, or undefined if it has none or is an error. */
+  #firstRecordAt(position: number, errorDocument: "throws" | "is empty" = "throws"): string | undefined {
+    const response = this.#send(this.#at(position));
+    if (!response.ok) return undefined;
+    try {
+      return JSON.stringify(readRecords({ ...this.#options, allowPartial: true }, response, bodyOf(this.#options, response), { role: "source" }).records[0]);
+    } catch (error) {
+      if (errorDocument === "throws" || !ServiceError.is(error, "outgoing_failed")) throw error;
+      return undefined;
+    }
+  }
+
+  #send(request: HttpRequest): HttpResponse {
+    return this.#run.ctx.conn.http(this.#options.connection).request(request);
+  }
+
+  /** Returns the next page, or its status if that is one of `endStatuses`. */
+  #get(request: HttpRequest, endStatuses: readonly number[] = []): Page | number {
+    const { style, start = 0 } = this.#paging;
+    return repeating(this.#options.connection, () => {
+      const response = this.#send(request);
+      if (endStatuses.includes(response.status)) return response.status;
+      const body = bodyOf(this.#options, response);
+      const page = { numbered: style === "page" || style === "offset", knowsNext: this.#count > 0 || this.#nextIn(body) !== undefined, skips: start > 1, read: this.#read };
+      return { body, ...readRecords(this.#options, response, body, { role: "source", mirror: this.#run.mirrors, page }) };
+    });
   }
 
   #at(position: string | number): HttpRequest {
@@ -163,20 +175,25 @@ class Pager {
     return apiFailure(this.#options.connection, `page ${this.#count + 1} repeats an earlier page; check paging.style, paging.param and paging.start`);
   }
 
-  #counted(records: Data[], envelope: Envelope): Data[] {
+  #counted({ records, verdict }: Page): Data[] {
     const { maxPages = defaultMaxPages } = this.#paging;
-    this.#read += envelope.size ?? records.length;
-    this.#envelope = envelope;
+    this.#read = verdict.read ?? this.#read;
+    this.#more = verdict.more;
     if (++this.#count <= maxPages) return records;
     throw new ServiceError("too_large", `${this.#options.connection}: the API has more than ${maxPages} pages; raise paging.max_pages or paging.size`, 413);
   }
+}
+
+function onlyPage({ ctx, mirrors }: RunInfo, options: PagesOptions, request: HttpRequest): Data[] {
+  const response = ctx.conn.http(options.connection).request(request);
+  return readRecords(options, response, bodyOf(options, response), { role: "source", mirror: mirrors }).records;
 }
 
 /** Reads the records of a GET request, from all its pages. */
 export const pages = (options: PagesOptions): Source => (run) => {
   const { connection, path = "", params, paging } = options;
   const request = { path, ...splitParams(path, params?.(run.meta, run.ctx)) };
-  if (paging === undefined) return prefetch(run, [onlyPage(options, getRecords(options, () => run.ctx.conn.http(connection).request(request)))], options.notations);
+  if (paging === undefined) return prefetch(run, [repeating(connection, () => onlyPage(run, options, request))], options.notations);
   const pager = new Pager(run, options, paging, request);
   return prefetch(run, paging.style === "page" || paging.style === "offset" ? pager.numbered() : pager.linked(), options.notations);
 };

@@ -1,6 +1,6 @@
 // The response of a target as a field of the record: its form, what is stored of it, and how generated code reads it.
 import { type HttpResponse, json, ServiceError, xml } from "@signalbox/sdk";
-import { isLongNumber } from "./convertpaths";
+import { isLongNumber, list } from "./convertpaths";
 import { Invalid } from "./errors";
 import type { Data } from "./types";
 
@@ -17,7 +17,7 @@ const isStructure = (value: Data): boolean => typeof value === "object" && value
 
 const isObject = (value: Data): boolean => isStructure(value) && !Array.isArray(value);
 
-export const isXML = ({ headers }: HttpResponse): boolean => /^[^;]*[/+]xml\s*(;|$)/i.test(headers["content-type"] ?? "");
+const isXML = ({ headers }: HttpResponse): boolean => /^[^;]*[/+]xml\s*(;|$)/i.test(headers["content-type"] ?? "");
 
 /** Returns the body as JSON, as XML or else as text, whatever its media type claims. */
 export function documentOf(response: HttpResponse): Data {
@@ -88,6 +88,12 @@ export class AbsentValue extends Invalid {
 export function fromResponse(value: Data, field: string, path: string): Data {
   if ((value ?? null) === null || (typeof value === "string" && value.trim() === "")) throw new AbsentValue(field, path);
   return value;
+}
+
+/** Reports whether each element of a list in a response passes a test. An empty list counts as one element, `blank`. */
+export function everyElement(value: unknown, blank: Data, test: (element: Data) => boolean): boolean {
+  const elements = list(value);
+  return elements.length === 0 ? test(blank) : elements.every((element) => test(element ?? blank));
 }
 
 /** Returns a record as it was before responses were added to it. */

@@ -1,0 +1,199 @@
+package verdict
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/library/ordered"
+)
+
+// harmless are the fields whose errors do not fail a write. A failed shard of a search engine is a replica.
+var harmless = namesOf("warning warnings shards")
+
+// judgeWrite judges the response of a target.
+func judgeWrite(r Response, request Request) Verdict {
+	// Only 303 states that the request was processed. A 302 often leads to a login page.
+	changed := slices.IndexFunc(r.Redirects, func(step Redirect) bool { return !strings.EqualFold(step.Method, request.Method) })
+	switch {
+	case changed >= 0 && r.Redirects[changed].Status != http.StatusSeeOther:
+		return failure("the API redirected the request with %d, which drops its body; check the URL and the credentials", r.Redirects[changed].Status)
+	case changed >= 0 || isSuccess(r.Status):
+		return judgeResult(r, request)
+	case blamesRecord(r, request):
+		return rejection(r)
+	}
+	return statusFailure(r.Status, request.OwnLogin)
+}
+
+// A missing resource concerns one record only if the request names it. A conflict with Retry-After is temporary.
+func blamesRecord(r Response, request Request) bool {
+	switch r.Status {
+	case http.StatusNotFound, http.StatusGone:
+		return request.NamesResource
+	case http.StatusBadRequest, http.StatusConflict, http.StatusPreconditionFailed, http.StatusRequestEntityTooLarge,
+		http.StatusRequestURITooLong, http.StatusUnprocessableEntity:
+		_, waits := r.Headers["retry-after"]
+		return !waits
+	}
+	return false
+}
+
+// judgeResult judges the body of a response whose status says that the request was processed.
+func judgeResult(r Response, request Request) Verdict {
+	// After a 303, the body is that of another request.
+	seeOther := slices.ContainsFunc(r.Redirects, func(step Redirect) bool { return step.Status == http.StatusSeeOther })
+	examines := !request.AcceptErrors && !seeOther
+	if !examines && !request.Unmet {
+		return Verdict{State: Complete}
+	}
+	root, text := parse(r.Body).root, string(trimmed(r.Body))
+	if examines {
+		search := errorSearch{sent: request.Sent}
+		if found := search.in(root, true); found != nil {
+			return reportedFailure(r, diagnosisOf(found), encode(found), search.inPart)
+		}
+	}
+	if !request.Unmet && (root != nil || !isErrorLine(text)) {
+		return Verdict{State: Complete}
+	}
+	diagnosis := text
+	if object, ok := root.(*ordered.Object); ok {
+		diagnosis = diagnosisOf(object)
+	}
+	if root != nil {
+		text = encode(root)
+	}
+	return reportedFailure(r, diagnosis, text, seeOther || len(elements(root)) > 1)
+}
+
+func reportedFailure(r Response, diagnosis, text string, inPart bool) Verdict {
+	if v, ok := temporaryFailure(r, diagnosis, inPart); ok {
+		return v
+	}
+	if len(text) > maxQuote && diagnosis != "{}" { // the error can follow a long record
+		text = diagnosis
+	}
+	v := failure("the response reports a failure")
+	v.Cause, v.Quote = Rejected, excerpt(text)
+	if text == "" {
+		v.Quote = "null"
+	}
+	return v
+}
+
+// errorSearch finds an error at any depth of a target's response.
+type errorSearch struct {
+	sent   []byte
+	echoes map[echo]bool // the fields of sent; nil until one is needed
+	inPart bool          // the error is one of several results
+}
+
+// echo is a field of the request. Its place is omitted, because responses wrap what they repeat.
+type echo struct{ name, value string }
+
+// in returns the innermost object that reports an error, which is the most specific one.
+func (s *errorSearch) in(value any, isTop bool) *ordered.Object {
+	switch v := value.(type) {
+	case []any:
+		for _, element := range v {
+			if found := s.in(element, false); found != nil {
+				s.inPart = s.inPart || len(v) > 1
+				return found
+			}
+		}
+	case *ordered.Object:
+		for key, inner := range v.All() {
+			if found := s.inField(key, inner); found != nil {
+				return found
+			}
+		}
+		if s.reports(v) || isTop && s.countsFailures(v) {
+			return v
+		}
+	}
+	return nil
+}
+
+func (s *errorSearch) inField(key string, value any) *ordered.Object {
+	switch value.(type) {
+	case []any, *ordered.Object:
+		if name := simplified(key); !isErrorName(name) && !harmless[name] {
+			return s.in(value, false)
+		}
+	}
+	return nil
+}
+
+func (s *errorSearch) reports(object *ordered.Object) bool {
+	found := signsOf(object, s.isEcho)
+	switch {
+	case found.denied:
+		return true
+	case found.confirmed:
+		return false
+	}
+	// Together with data and without an explanation, the status is that of the resource.
+	return found.reported || found.failed && found.explained || (found.failed || found.httpError) && !hasData(object)
+}
+
+func (s *errorSearch) countsFailures(object *ordered.Object) bool {
+	for key, value := range object.All() {
+		if name := simplified(key); failureCounts[name] && isInformative(value) && !s.isEcho(name, value) {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *errorSearch) isEcho(name string, value any) bool {
+	if s.echoes == nil {
+		s.echoes = map[echo]bool{}
+		s.addEchoes(parse(s.sent).root)
+	}
+	return s.echoes[echo{name, fingerprint(value)}]
+}
+
+func (s *errorSearch) addEchoes(value any) {
+	switch v := value.(type) {
+	case []any:
+		for _, element := range v {
+			s.addEchoes(element)
+		}
+	case *ordered.Object:
+		for key, inner := range v.All() {
+			name := simplified(key)
+			if describesOutcome(name) || failureCounts[name] {
+				s.echoes[echo{name, fingerprint(inner)}] = true
+			}
+			if !isErrorName(name) {
+				s.addEchoes(inner)
+			}
+		}
+	}
+}
+
+// fingerprint returns the values in a structure, whatever their order and types. Servers change both, and add empty fields.
+func fingerprint(value any) string {
+	var texts []string
+	var add func(any)
+	add = func(value any) {
+		switch v := value.(type) {
+		case []any:
+			for _, element := range v {
+				add(element)
+			}
+		case *ordered.Object:
+			for _, inner := range v.All() {
+				add(inner)
+			}
+		default:
+			if !isBlank(v) {
+				texts = append(texts, strings.ToLower(textOf(v)))
+			}
+		}
+	}
+	add(value)
+	slices.Sort(texts)
+	return strings.Join(texts, "\n")
+}

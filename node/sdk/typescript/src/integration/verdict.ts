@@ -1,0 +1,87 @@
+// Acts on the node's verdict on a response, which the Go package payload/verdict reaches.
+import { type HttpResponse, ServiceError } from "@signalbox/sdk";
+import { shown } from "./confidential";
+import { Invalid } from "./errors";
+import { judgeResponse, reportRejectedLogin, reportThrottling } from "./node";
+import type { Data } from "./types";
+
+/** The delay before the next attempt after a throttled request whose response names none, in seconds. */
+const defaultPause = 10;
+/** Of the doubling pauses between the repetitions of a request, in seconds. */
+const maxPause = 300;
+
+/** What the pages so far have contained and announced. */
+export interface Progress {
+  records: number;
+  pages: number;
+  totals?: unknown[];
+}
+
+/** A response, with its body in one form. `omitted` is the number of records that were removed from `json`. */
+export type Judged = Pick<HttpResponse, "status" | "headers"> & Data;
+
+/** See Expectation in Go. */
+export interface Expectation {
+  role: "source" | "lookup" | "download" | "target";
+  records?: readonly string[] | undefined;
+  mirror?: boolean | undefined;
+  allowPartial?: boolean | undefined;
+  page?: { numbered: boolean; knowsNext: boolean; skips: boolean; read: Progress };
+  match?: { fields: readonly string[] | undefined; first: boolean };
+  file?: { format: string; path: string; extensions: readonly string[] | undefined; unpacked: boolean; fixedLength: boolean };
+  request?: { method?: string; sent?: Data; namesResource?: boolean; ownLogin?: boolean; acceptErrors: boolean; unmet?: boolean };
+}
+
+/** See Verdict in Go. */
+export interface Verdict {
+  state: "complete" | "partial" | "error";
+  reason?: string;
+  quote?: string;
+  cause?: "rejected" | "login" | "forbidden" | "throttled";
+  repeatable?: boolean;
+  pause?: number;
+  empty?: boolean;
+  more?: string;
+  link?: string;
+  read?: Progress;
+}
+
+/** Returns an error after which the channel or job retries. */
+export const apiFailure = (connection: string, message: string, details: object = {}): ServiceError =>
+  new ServiceError("outgoing_failed", `${connection}: ${message}`, 502, { connection, ...details });
+
+/** The failures after which the request can be repeated at once. */
+const repeatable = new WeakMap<object, Verdict>();
+
+function errorOf(connection: string, { reason, quote, cause, pause = defaultPause }: Verdict): Error {
+  const message = quote === undefined ? reason! : `${reason!}: ${shown(quote)}`;
+  if (cause === "rejected") return new Invalid(`${connection}: ${message}`);
+  if (cause === "login") return apiFailure(connection, message, { status: 401 }); // a channel then uses no attempt
+  return apiFailure(connection, message, cause === "throttled" ? { retry_after_ms: 1000 * pause } : {});
+}
+
+/** Returns the verdict on a response that may be used, and throws for any other. */
+export function judge(connection: string, response: Judged, expected: Expectation): Verdict {
+  const verdict = judgeResponse(response, expected);
+  if (verdict.reason === undefined) return verdict;
+  const error = errorOf(connection, verdict);
+  if (verdict.repeatable) repeatable.set(error, verdict);
+  throw error;
+}
+
+/** Repeats a request that `judge` fails after each pause that the connection waits for, and once with a new access token. */
+export function repeating<T>(connection: string, request: () => T): T {
+  let isRenewed = false;
+  for (let backoff = 1; ; backoff = Math.min(2 * backoff, maxPause)) {
+    try {
+      return request();
+    } catch (error: Data) {
+      const verdict = repeatable.get(error);
+      if (verdict === undefined) throw error;
+      const isLogin = verdict.cause !== "throttled";
+      const mayRepeat: boolean = isLogin ? reportRejectedLogin(connection, !isRenewed) : reportThrottling(connection, 1000 * (verdict.pause ?? backoff));
+      if (!mayRepeat) throw error;
+      isRenewed ||= isLogin;
+    }
+  }
+}

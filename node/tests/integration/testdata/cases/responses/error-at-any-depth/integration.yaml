@@ -1,0 +1,14 @@
+version: 1
+name: prices
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+steps:
+  - changed: {key: [sku]}
+targets:
+  - name: shop
+    connection: api
+    http: {method: POST, path: /prices}
+    fields:
+      - {to: json.sku, value: sku}
+      - {to: json.price, value: price}

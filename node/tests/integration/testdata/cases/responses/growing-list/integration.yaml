@@ -1,0 +1,11 @@
+version: 1
+name: items
+source:
+  job: {}
+  request: {connection: api, path: /items, records: 'items[]', paging: {style: offset}}
+targets:
+  - name: items
+    connection: db
+    sql: {driver: postgres, table: items, mode: upsert, key: id}
+    fields:
+      - {to: id, value: id, type: integer}

@@ -1,0 +1,16 @@
+version: 1
+name: lines
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+steps:
+  - name: r
+    lookup:
+      request: {connection: api, path: /items, params: {order: order}}
+targets:
+  - name: items
+    connection: db
+    sql: {driver: postgres, table: items, mode: upsert, key: id}
+    each: $r.items[]
+    fields:
+      - {to: id, value: '$r.items[].id', type: integer}
