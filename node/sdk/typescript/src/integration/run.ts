@@ -64,7 +64,7 @@ class Attempt implements ItemDetails {
   private readonly outdated: OutdatedRecords | undefined;
   private readonly mayRepeat: boolean;
   private reopened: Reopened | undefined;
-  private readonly repeatedKeys: RepeatedKeys;
+  private repeatedKeys!: RepeatedKeys;
   private mirror: Mirror | undefined;
   private rowWriters: RowWriters | undefined;
   private delivery!: Delivery;
@@ -94,7 +94,6 @@ class Attempt implements ItemDetails {
     // A strict run delivers the batches before its first rejection, and a resumed one must look up skipped records too.
     const hasBacklog = info.remembers === true && !this.strict && !begun.resumed && mayPostpone(integration);
     this.backlog = hasBacklog ? new Backlog() : undefined;
-    this.repeatedKeys = new RepeatedKeys(info, integration.targets);
     this.scope = `${integration.name} ${begun.run}`;
   }
 
@@ -151,6 +150,7 @@ class Attempt implements ItemDetails {
     const { scope, strict, writeLog, reopened } = this;
     this.delivery = new Delivery(info, integration, this.plan, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, reopened });
     this.mirror?.open(info, (item) => pipeline.metaOf(item));
+    this.repeatedKeys = new RepeatedKeys(info, integration.targets);
     this.rowWriters = RowWriters.of(info, integration, pipeline);
     if (this.backlog) pipeline.comparison!.postponesClaims = true;
     this.batches = read()[Symbol.iterator]();
