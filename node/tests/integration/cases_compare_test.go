@@ -14,7 +14,6 @@ import (
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
 )
 
 // matchesText reports whether got equals want, in which ${any} stands for any text within a line.
@@ -253,30 +252,4 @@ func (c *caseSite) compareFiles(what string, got map[string]string, want map[str
 		c.compareText(what+": "+name, c.readable(name, got[name]), c.readable(name, c.render(want[pattern])))
 		names = slices.Delete(names, i, i+1)
 	}
-}
-
-// impliedTodo are the kinds that follow from the rejections and failures that a case states.
-var impliedTodo = []string{todo.KindRejectedRecords, todo.KindFailedMessages, todo.KindChangedInput}
-
-func (c *caseSite) checkTodo(want *oneOrMore[string]) {
-	c.t.Helper()
-	kinds := func() (all []string) {
-		for _, item := range c.todoItems() {
-			all = append(all, item.Kind)
-		}
-		return slices.Sorted(slices.Values(all))
-	}
-	if want == nil {
-		c.compareLists("todo", slices.DeleteFunc(kinds(), func(kind string) bool { return slices.Contains(impliedTodo, kind) }), nil)
-		return
-	}
-	if c.t.Failed() {
-		return // the items would never match
-	}
-	testkit.Succeeds(c.t, func() error {
-		if got := kinds(); !slices.Equal(got, slices.Sorted(slices.Values(*want))) {
-			return fmt.Errorf("%s: got the To do items %v; want %v", c.step, got, *want)
-		}
-		return nil
-	})
 }

@@ -38,15 +38,21 @@ func (c *caseSite) newDatabase(pool *casePool, role string, setup []string) (*ca
 		db.client = c.openSQL("sqlite3", sqliteuri.Of(path, url.Values{"_pragma": {"busy_timeout(60000)", "journal_mode(wal)", "synchronous(off)"}}))
 	default:
 		server := pool.server(c.t, c.kind, c.spec.Server)
-		driver, options, dsn := "pgx", "", server.DSN()+" default_query_exec_mode=describe_exec dbname="+name
-		if db.driver == "mysql" {
-			driver, options = "mysql", " CHARACTER SET utf8mb4"
-			dsn = strings.TrimSuffix(server.DSN(), server.Database) + name + "?multiStatements=true&time_zone=" + url.QueryEscape("'+00:00'")
+		user := server.User
+		if db.driver == "postgres" {
+			(&caseDatabase{client: c.openSQL("pgx", server.DSN())}).execute(c, []string{"CREATE DATABASE " + name})
+			db.client = c.openSQL("pgx", server.DSN()+" default_query_exec_mode=describe_exec dbname="+name)
+		} else { // the catalog shows a user's views, triggers and engines in all databases, so each case has its own
+			user = c.name
+			address := fmt.Sprintf("@tcp(%s:%d)/", server.Host, server.Port)
+			(&caseDatabase{client: c.openSQL("mysql", "root"+address)}).execute(c, []string{
+				"CREATE DATABASE " + name + " CHARACTER SET utf8mb4",
+				fmt.Sprintf("CREATE USER IF NOT EXISTS %s IDENTIFIED BY '%s'", user, server.Password),
+				"GRANT ALL ON " + name + ".* TO " + user,
+			})
+			db.client = c.openSQL("mysql", user+":"+server.Password+address+name+"?multiStatements=true&time_zone="+url.QueryEscape("'+00:00'"))
 		}
-		_, err := c.openSQL(driver, server.DSN()).ExecContext(c.t.Context(), "CREATE DATABASE "+name+options)
-		c.must(err)
-		db.client = c.openSQL(driver, dsn)
-		spec = withDefaults(spec, loopback("sql", server.Port, settings{"username": server.User, "password": server.Password}))
+		spec = withDefaults(spec, loopback("sql", server.Port, settings{"username": user, "password": server.Password}))
 	}
 	db.execute(c, setup)
 	return db, spec

@@ -47,6 +47,7 @@ type caseRun struct {
 	Error      oneOrMore[string]
 	Counts     *caseCounts
 	NotRemoved string `yaml:"not_removed"`
+	Removal    *caseRemoval
 	Response   oneOrMore[string]
 	Rejections []caseRejection
 	Rows       map[string][]caseRow
@@ -60,6 +61,12 @@ type caseRun struct {
 
 type caseCounts struct{ Written, Skipped, Rejected, Removed, Repeated int64 }
 
+type caseRemoval struct {
+	Reason, ID string
+	Absent     int64
+	Examples   *[]string
+}
+
 type caseRejection struct {
 	Line   int
 	Reason oneOrMore[string]
@@ -70,6 +77,7 @@ type caseReply struct {
 	Status  int
 	Headers map[string]string
 	Body    caseContent
+	Raw     string
 	Ack     string
 	HangUp  bool `yaml:"hang_up"`
 	SQL     oneOrMore[string]

@@ -8,9 +8,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
 )
 
 // stateWaiting is that of a run whose failed attempt is retried later.
@@ -163,22 +161,4 @@ func (c *caseSite) messageToResend(line int) string {
 	}
 	c.t.Fatalf("%s: no earlier run has rejected line %d", c.step, line)
 	return ""
-}
-
-func (c *caseSite) todoItems() []todo.TodoItem {
-	list := kittest.Must(client.Call(c.t.Context(), c.API, todo.ListTodoWithContent, wire.None{}))(c.t)
-	return slices.DeleteFunc(list.Items, func(item todo.TodoItem) bool { return item.Service != c.name+".run" && item.Subject != c.name })
-}
-
-func (c *caseSite) removalDecision() (decision wire.NameAndBody[integrations.RemovalDecision]) {
-	c.awaitFailure()
-	testkit.Eventually(c.t, c.step+": a removal awaits a decision", func() bool {
-		for _, item := range c.todoItems() {
-			if item.Removal != nil {
-				decision.Name, decision.Body.ID = c.name, item.Removal.ID
-			}
-		}
-		return decision.Name != ""
-	})
-	return decision
 }

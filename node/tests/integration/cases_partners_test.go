@@ -113,6 +113,10 @@ func (p *casePartners) serveHTTP(w http.ResponseWriter, r *http.Request, prefix 
 	if reply.HangUp {
 		panic(http.ErrAbortHandler)
 	}
+	if reply.Raw != "" {
+		respondRaw(reply.Raw)(w, r)
+		return
+	}
 	if strings.HasPrefix(reply.body, "{") || strings.HasPrefix(reply.body, "[") {
 		w.Header().Set("Content-Type", "application/json")
 	}

@@ -63,7 +63,7 @@ type caseSite struct {
 
 	seen    map[string]bool               // attempts, failed messages and rejected records of earlier runs
 	records []integrations.RejectedRecord // rejected by earlier runs, oldest first
-	ids     map[string]string             // idempotency keys and Message-IDs, by the label that the case gives them
+	ids     map[string]string             // of requests, mails and removals, by the label that the case gives them
 	failure string                        // correlation ID of the last failed run
 }
 
@@ -110,5 +110,6 @@ func (c *caseSite) play(run caseRun) {
 	c.checkFiles(run.Files, files)
 	c.db.check(c, run.Rows, tables)
 	c.source.check(c, run.SourceRows, sourceTables)
-	c.checkTodo(run.Todo)
+	c.checkRemoval(run.Removal)
+	c.checkTodo(run)
 }

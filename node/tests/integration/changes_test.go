@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -24,10 +23,8 @@ import (
 // The parts of testdata/changes.yaml.
 const (
 	changedStep = "  - changed: {key: [sku], compare: [qty]}\n"
-	totalStep   = "  - group: {by: [sku], totals: [{name: sum, op: sum, from: qty}]}\n"
 	crossing    = "  - {name: limit, compute: {op: if, if: {field: qty, is: greater, value: 30, type: integer}, args: [{constant: above}, {constant: below}]}}\n" +
 		"  - changed: {key: [sku], compare: [$limit]}\n  - filter: {field: $limit, is: equal, value: above}\n"
-	changesFile = "targets:\n  - {name: file, connection: out, file: {name: 'CHANGES-{$meta.run}.csv', format: csv}, fields: [{to: sku, value: sku}]}\n"
 )
 
 // changesAPI is a stockAPI that fails for one article.
@@ -94,12 +91,6 @@ func TestChanges(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	s.sub("rejections", changesAfterRejections)
-	s.sub("failed run", changesAfterFailure)
-	s.sub("few changes", changesOfManyBatches)
-	s.sub("group after", changesBeforeGroup)
-	s.sub("group before", changesOfGroups)
-	s.sub("file", changesInFile)
-	s.sub("transaction", changesInTransaction)
 	s.sub("edits", changesAfterEdits)
 	s.sub("life cycle", changesThroughLifeCycle)
 }
@@ -119,108 +110,6 @@ func changesAfterRejections(s *site) {
 	s.passes(partner, "A=7 B=2 C=4", "A=7")
 	s.equal("forgotten", []int{s.forgetKeys(s.Node, "b"), s.forgetKeys(s.Node, " B"), s.remembered()}, "[0 1 2]")
 	s.passes(partner, "A=7 B=2 C=4", "B=2")
-}
-
-// Most records are filtered, so that the others wait for those of later batches.
-func changesOfManyBatches(s *site) {
-	partner := s.deployChanges("changes-few", changedStep, "  - filter: {field: sku, is: not_equal, value: other}\n"+changedStep, "format: csv", "format: json")
-	spread := func(rows ...string) string {
-		var text strings.Builder
-		for _, row := range rows {
-			sku, qty, _ := strings.Cut(row, "=")
-			fmt.Fprintf(&text, `{"sku": %q, "qty": %q}, %s`, sku, qty, strings.Repeat(`{"sku": "other", "qty": "1"}, `, 1000))
-		}
-		return "[" + text.String() + `{"sku": "other", "qty": "1"}`
-	}
-	s.drop("1.csv", spread("A=1", "B=1", "C=x", "A=2", "A=2")+"]")
-	s.done(3, 5002, 1)
-	s.equal("accepted", partner.take(), "A=1 B=1 A=2")
-	s.drop("2.csv", spread("A=2", "B=2", "A=2"))
-	s.await(integrations.RunFailed)
-	s.equal("accepted of a truncated file", partner.take(), "B=2")
-	partner.fail("B", http.StatusInternalServerError)
-	s.drop("3.csv", spread("A=3", "B=3", "C=3")+"]")
-	s.await(integrations.RunFailed)
-	s.awaitFailedFile("3.csv") // an attempt with progress is repeated
-	s.equal("accepted before a failure", partner.take(), "A=3")
-	partner.fail("", 0)
-	s.drop("4.csv", spread("A=3", "B=2", "C=3")+"]")
-	s.done(2, 3002, 0)
-	s.equal("accepted after it", partner.take(), "B=2 C=3")
-}
-
-func changesAfterFailure(s *site) {
-	partner := s.deployChanges("changes-failed")
-	s.passes(partner, "A=1 B=1 C=1", "A=1 B=1 C=1")
-	partner.fail("C", http.StatusInternalServerError)
-	s.dropStock("A=2 B=2 C=2")
-	failed := s.deadLetter()
-	s.await(integrations.RunFailed)
-	s.equal("accepted", partner.take(), "A=2 B=2")
-	partner.fail("", 0)
-	s.passes(partner, "A=2 B=1 C=2", "B=1 C=2")
-	s.resend(failed, "")
-	s.await(integrations.RunDone)
-	s.equal("accepted of the late resend", partner.take(), "")
-	s.passes(partner, "A=2 B=2 C=2", "B=2")
-}
-
-// resumes fails a file at the article B, resends it, and checks that the next file repeats nothing.
-func (s *site) resumes(partner *changesAPI, rows, want string) {
-	s.t.Helper()
-	partner.fail("B", http.StatusInternalServerError)
-	s.dropStock(rows)
-	failed := s.deadLetter()
-	s.await(integrations.RunFailed)
-	partner.fail("", 0)
-	s.resend(failed, "")
-	s.await(integrations.RunDone)
-	s.equal("accepted", partner.take(), want)
-	s.passes(partner, rows, "")
-}
-
-func changesBeforeGroup(s *site) {
-	const step = "  - changed: {key: [sku, $meta.line], compare: [qty]}\n"
-	partner := s.deployChanges("changes-members", changedStep, step+totalStep, "value: qty", "value: $sum")
-	s.passes(partner, "A=1 A=2 B=4 A=8", "A=11 B=4")
-	s.resumes(partner, "A=1 A=3 B=5 A=9", "A=12 B=5")
-	partner.fail("A", http.StatusUnprocessableEntity)
-	s.passes(partner, "A=2 A=4 B=6 A=9", "B=6")
-	partner.fail("", 0)
-	s.passes(partner, "A=2 A=4 B=6 A=9", "A=6")
-}
-
-func changesOfGroups(s *site) {
-	partner := s.deployChanges("changes-totals", changedStep, totalStep+"  - changed: {key: [sku], compare: [$sum]}\n", "value: qty", "value: $sum")
-	s.passes(partner, "A=1 A=2 B=4 C=1", "A=3 B=4 C=1")
-	s.resumes(partner, "A=1 A=3 B=5 C=0 C=1", "A=4 B=5")
-}
-
-func changesInFile(s *site) {
-	partner := s.deployChanges("changes-file", "targets:\n", changesFile)
-	s.passes(partner, "C=1", "C=1")
-	s.resumes(partner, "A=1 B=1 C=1", "A=1 B=1")
-	var contents []string
-	for _, name := range s.files("CHANGES-*") {
-		contents = append(contents, strings.Join(strings.Fields(s.read(s.out, name)), " "))
-	}
-	slices.Sort(contents)
-	s.equal("files", contents, "[sku A B sku C]")
-}
-
-// The rollback of the query also undoes the rows of the table, so they must pass again.
-func changesInTransaction(s *site) {
-	db, api := s.useDatabase("sqlite"), s.useOrderAPI(map[string]int{"2": http.StatusInternalServerError})
-	s.deployExport(db, 3, claiming, "steps: [{changed: {key: [id]}}]", toLog, toAPI)
-	s.failJob("500")
-	api.accept("2")
-	s.resend(s.failedRun(), "")
-	s.await(integrations.RunDone)
-	s.exec(db, "UPDATE orders SET done = 0", "UPDATE orders SET item = '2' WHERE id = 3")
-	s.runJob()
-	s.done(1, 2, 0)
-	s.equal("accepted", api, "1 2 3 3")
-	s.hasRows(db, "SELECT id FROM log ORDER BY id", "1", "2", "3", "3")
 }
 
 // saveEdited saves an edit of the integration, and returns the notice of its dry run.

@@ -1,7 +1,7 @@
 version: 1
 name: archive
 source:
-  channel: {transport: file, connection: inbox, file: {pattern: '*.csv', settle: 0s, every: 100ms}}
+  channel: {transport: file, connection: inbox}
   format: csv
 order: listed
 targets:

@@ -1,0 +1,11 @@
+version: 1
+name: stock
+source:
+  channel: {transport: file, connection: inbox}
+  format: json
+order: listed
+steps:
+  - filter: {field: sku, is: not_equal, value: other}
+  - changed: {key: [sku], compare: [qty]}
+targets:
+  - {name: api, connection: api, http: {method: POST, path: '/{sku}'}, fields: [{to: params.sku, value: sku}, {to: json.qty, value: qty, type: integer}]}

@@ -1,0 +1,11 @@
+version: 1
+name: stock
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+order: listed
+steps:
+  - group: {by: [sku], totals: [{name: sum, op: sum, from: qty}]}
+  - changed: {key: [sku], compare: [$sum]}
+targets:
+  - {name: api, connection: api, http: {method: POST, path: '/{sku}'}, fields: [{to: params.sku, value: sku}, {to: json.qty, value: $sum, type: integer}]}

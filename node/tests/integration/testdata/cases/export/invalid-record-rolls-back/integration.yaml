@@ -1,0 +1,12 @@
+version: 1
+name: export
+source:
+  job: {}
+  query: {connection: db, sql: 'UPDATE orders SET done = 1 WHERE done = 0 RETURNING id, item'}
+keys: {order: id}
+on_invalid: fail
+targets:
+  - name: api
+    connection: api
+    http: {method: POST, path: /orders}
+    fields: [{to: json.id, value: id, type: integer}]

@@ -1,0 +1,17 @@
+about: A lookup deletes the rows. Both orders are delivered although the API is down at first.
+connections:
+  api: {retries: 0}
+setup:
+  - CREATE TABLE orders (id integer PRIMARY KEY, item varchar(20) DEFAULT '1', done integer DEFAULT 0)
+  - INSERT INTO orders (id) VALUES (1), (2)
+runs:
+  - replies: [{status: 503}]
+    error: "503"
+    requests:
+      - POST /orders {"id":1}
+  - action: resend
+    requests:
+      - POST /orders {"id":1}
+      - POST /orders {"id":2}
+    rows:
+      orders: []

@@ -1,0 +1,15 @@
+version: 1
+name: export
+source:
+  job: {}
+  query: {connection: db, sql: 'SELECT id, item FROM orders WHERE done = 0 ORDER BY id'}
+keys: {order: id}
+targets:
+  - name: log
+    connection: db
+    sql: {driver: sqlite, table: log, mode: insert, create: true}
+    fields: [{to: id, value: id, type: integer}]
+  - name: api
+    connection: api
+    http: {method: POST, path: /orders}
+    fields: [{to: json.id, value: id, type: integer}]
