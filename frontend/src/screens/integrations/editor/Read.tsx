@@ -6,7 +6,7 @@ import { Failed } from '../../../shared/ui/states'
 import { t } from '../../../text'
 import { Connection } from './Connection'
 import { useEditing, useError, useSetting } from './context'
-import { Choice, Count, Text } from './controls'
+import { Check, Choice, Count, Text } from './controls'
 import { useTables } from './queries'
 import { Parameters } from './Value'
 
@@ -37,6 +37,7 @@ export function RequestSettings({ at, example }: { at: Path; example: string }) 
         {hasLists && <Text at={[...at, 'records']} label="builder.request.records" placeholder="items[]" offers={offers} />}
       </div>
       <Parameters at={[...at, 'params']} required={namesIn(request?.path, /\{([^{}]+)\}/g)} extensible />
+      {at[0] !== 'source' && <Check at={[...at, 'allow_partial']} label="builder.reading.partial" />}
     </>
   )
 }
