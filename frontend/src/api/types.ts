@@ -5641,7 +5641,7 @@ export interface IntegrationLookupTable {
   match: Record<string, IntegrationValue>;
 }
 
-/** Group combines the records of a run that have equal values. The result has the fields of the first one, the list $rows, and $NAME for each total. A model has at most one. */
+/** Group combines the records of a run that have equal values. The result has the fields in which they agree, the list $rows, and $NAME for each total. A model has at most one. */
 export interface IntegrationGroup {
   /** without any, all records form one group; a preview accepts null, but not an empty list */
   by: string[];
@@ -5651,7 +5651,7 @@ export interface IntegrationGroup {
 /** Total is a value of a whole group. */
 export interface IntegrationTotal {
   name: string;
-  /** sum, count, min or max */
+  /** sum, count, min, max, or first for the first value that is not empty */
   op: string;
   from?: string;
 }
@@ -5782,7 +5782,7 @@ export interface IntegrationOutput {
   pgp?: IntegrationPGP;
   /** for the format hl7, as in [HL7] */
   drop?: string[];
-  /** of CSV: program (exact values) or spreadsheet (no formulas, and a byte order mark) */
+  /** of CSV: program (exact values) or spreadsheet (no formulas, and a byte order mark; the default of an attachment) */
   for?: string;
   /** of CSV; default: true */
   header?: boolean;
@@ -5827,12 +5827,14 @@ export interface IntegrationPublish {
   key?: string;
 }
 
-/** Value has one of From, Constant, Template, Op and Expression. */
+/** Value has one of From, Constant, Null, Template, Op and Expression. */
 export interface IntegrationValue {
   /** a path */
   from?: string;
   /** numbers and dates in plain notation */
   constant?: string;
+  /** the constant null, which deletes; in YAML, {constant: null} */
+  null?: boolean;
   /** text with {PATH} or {PATH|DATE PATTERN}; {{ and }} are braces */
   template?: string;
   /** a function of Args */
@@ -5894,12 +5896,13 @@ export interface IntegrationField {
   required?: boolean;
   /** the target has no default, so the field must be mapped */
   needed?: boolean;
-  /** an empty or absent value leaves the stored one unchanged */
+  /** an empty value, or a JSON or SQL null, leaves the stored one unchanged */
   retain?: boolean;
   /** text is not trimmed, and empty text is a value */
   exact?: boolean;
   /** empties a field of an HL7 message; it excludes Value */
   clear?: boolean;
+  on_empty?: string;
   max_length?: number;
   scale?: number;
   round?: number;

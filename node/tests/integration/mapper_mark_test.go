@@ -32,5 +32,5 @@ func TestEditorMapsOnlyTheKeyOfAMark(t *testing.T) {
 		t.Errorf("got the problems %+v", preview.Problems)
 	}
 	d.Model.Targets[1].Fields[1].Value = &model.Value{From: "amount"}
-	d.has(d.preview().Problems, "copied_back")
+	d.has(d.preview().Data, `[{"id":"1","sent":"1"}]`)
 }

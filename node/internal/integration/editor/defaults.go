@@ -20,18 +20,6 @@ func (d *describer) groupBy() []string {
 	return nil
 }
 
-// retainOptional prevents a record that lacks an optional field from erasing a stored value.
-func retainOptional(t *model.Target, source []model.SourceField) {
-	if t.SQL == nil || t.SQL.Mode != "upsert" && t.SQL.Mode != "update" {
-		return
-	}
-	for i, f := range t.Fields {
-		if isMapped(f) && !f.Required && !slices.Contains(t.SQL.Key, columnName(f)) {
-			t.Fields[i].Retain = slices.ContainsFunc(source, func(s model.SourceField) bool { return s.Optional && s.Path == f.Value.From })
-		}
-	}
-}
-
 // isOtherTimeColumn reports whether a field that was a time now has another type, to which its rounding does not apply.
 func isOtherTimeColumn(f, old model.Field) bool {
 	wasTime := old.Type == "time" || old.Type == "datetime"

@@ -47,10 +47,10 @@ func TestGroupedTargets(t *testing.T) {
 	}
 }
 
-func TestOptionalFieldIsRetained(t *testing.T) {
+func TestOptionalFieldGetsNoPreset(t *testing.T) {
 	m := parseModel(t, "{source: {fields: [a, b, {path: c, optional: true}]}, targets: [{sql: {driver: sqlite, create: true, mode: upsert, key: [a]}}]}")
 	out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Target: new(0), Model: m})
-	if err != nil || slices.IndexFunc(out.Model.Targets[0].Fields, func(f model.Field) bool { return f.Retain }) != 2 {
+	if err != nil || slices.ContainsFunc(out.Model.Targets[0].Fields, func(f model.Field) bool { return f.Retain }) {
 		t.Errorf("got %+v, %v", out, err)
 	}
 }

@@ -82,7 +82,6 @@ func (d *describer) target(ctx context.Context, t *model.Target) error {
 	}
 	if isNew {
 		proposeMark(d.out.Model, t)
-		retainOptional(t, source)
 	}
 	roundTimes(t, previous)
 	return nil
@@ -230,7 +229,7 @@ func (d *describer) mergeFields(t *model.Target, fields []model.Field, source []
 
 // withChoices returns a field as the target now declares it, with the settings of its earlier version.
 func withChoices(f, old model.Field, t *model.Target) model.Field {
-	f.Value, f.Retain, f.Round, f.Write = old.Value, old.Retain, old.Round, old.Write
+	f.Value, f.Retain, f.OnEmpty, f.Round, f.Write = old.Value, old.Retain, old.OnEmpty, old.Round, old.Write
 	f.Required = f.Required || old.Required && !old.Needed
 	contract := t.Example == "" && (t.SOAP != nil || t.HTTP != nil && t.HTTP.Operation != "")
 	sameOrigin := f.Declared == old.Declared && f.Guessed == old.Guessed && f.Quoted == old.Quoted

@@ -8,7 +8,7 @@ import (
 )
 
 func toMark(m *model.Model) {
-	m.Targets = append(m.Targets, model.Target{Name: "mark", SQL: &model.SQL{Mode: "update", OnEmpty: "retain"}})
+	m.Targets = append(m.Targets, model.Target{Name: "mark", SQL: &model.SQL{Mode: "update"}})
 }
 
 // proposeMarkConnection gives an update without a connection that of the job's query.

@@ -99,7 +99,7 @@ func proposeKey(t *model.Target, unique [][]string) {
 	case len(sql.Key) == 0:
 		sql.Mode, sql.OnEmpty = "insert", ""
 	case sql.Mode != "upsert":
-		sql.Mode, sql.OnEmpty = "upsert", "retain"
+		sql.Mode = "upsert"
 	}
 }
 

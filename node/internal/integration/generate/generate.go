@@ -97,6 +97,10 @@ type generator struct {
 
 	usesFileName bool // a value reads the name of the source's file
 
+	computeSteps   map[string]int // by the path of their field
+	onlyEmptySteps map[int]bool   // see [generator.isOnlyEmpty]
+	computedStates map[int]computedState
+
 	columns   []string      // that a table must have
 	notations []notationUse // of the conversions so far
 	lookups   []model.Path  // the fields that have the rows of lookups
@@ -115,6 +119,7 @@ type generator struct {
 
 func newGenerator(m model.Model) *generator {
 	g := &generator{m: m, module: newModule(), known: map[string]origin{}, report: report{problems: []model.Problem{}}}
+	g.computeSteps, g.onlyEmptySteps, g.computedStates = map[string]int{}, map[int]bool{}, map[int]computedState{}
 	if m.Version != 0 {
 		g.choice("version", strconv.Itoa(m.Version), strconv.Itoa(model.Version))
 	}

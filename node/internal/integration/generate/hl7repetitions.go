@@ -48,11 +48,15 @@ func (g *generator) repetitionField(at, text string) model.Path {
 
 // repetitionPart returns the value of a repetition, or of its component. item is an element of the SDK's hl7Repetitions.
 func (g *generator) repetitionPart(item string, component model.Path) string {
+	return g.call("hl7Field", item, repetitionPath(item, component))
+}
+
+func repetitionPath(item string, component model.Path) string {
 	path := item + ".$repetition"
 	if len(component) > 0 {
 		path += " + " + quote("."+component[0].Name)
 	}
-	return g.call("hl7Field", item, path)
+	return path
 }
 
 // rejectRepetitions reports a list in whose elements a step or a response would have to store its result.

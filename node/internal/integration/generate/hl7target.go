@@ -169,8 +169,8 @@ func (g *generator) hl7Occurrences(s scope, t *target, segment string) string {
 
 // hl7Value returns the new value of a field: "" empties it, and undefined leaves it unchanged.
 func (g *generator) hl7Value(s scope, t *target, f field) string {
-	if f.Value.Constant == string(hl7.Null) {
-		return object{"escaped: " + quote(f.Value.Constant)}.String()
+	if f.Value.Constant == string(hl7.Null) || f.Value.Null {
+		return hl7Null
 	}
 	return g.orElse(s, "undefined", func() string {
 		before, readsFields := g.errors, g.imports["hl7Field"]
@@ -206,6 +206,7 @@ func (g *generator) hl7Value(s scope, t *target, f field) string {
 		default:
 			code = convert(o.code)
 		}
+		code = g.withStates(s, f, code, g.resultsOf(t, f))
 		if f.Retain {
 			return code
 		}

@@ -3,32 +3,12 @@ package generate
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/columns"
 	"signalbox.internal/odb/timezone"
 )
-
-// warnOfLoss reports valid mappings that omit or erase data. It requires the code of all targets.
-func (g *generator) warnOfLoss() {
-	for i, t := range g.m.Targets {
-		for j, f := range t.Fields {
-			if f.Value == nil {
-				continue
-			}
-			at, paths := index(index("targets", i)+".fields", j), inputsOf(*f.Value)
-			if len(paths) > 0 && !slices.ContainsFunc(paths, g.isExpected) && storesEmpty(t.SQL, f) {
-				code := "absent_clears"
-				if t.SQL.Mode == "replace" {
-					code = "absent_in_rows"
-				}
-				g.warn(at, code, "path", paths[0], "name", f.To)
-			}
-		}
-	}
-}
 
 // warnOfRepeatedHour reports a column that stores two instants as the same local time.
 func (g *generator) warnOfRepeatedHour(t *target, f field, value operand) {
@@ -78,16 +58,4 @@ func inputsOf(v model.Value) []string {
 		paths = append(paths, inputsOf(arg)...)
 	}
 	return slices.DeleteFunc(paths, func(path string) bool { return path == "" })
-}
-
-func (g *generator) isExpected(path string) bool {
-	o := g.known[strings.TrimPrefix(path, rowsPrefix)]
-	return !o.optional || o.added
-}
-
-// storesEmpty reports whether an empty value replaces a stored one.
-func storesEmpty(q *model.SQL, f model.Field) bool {
-	updates := q != nil && among(q.Mode, "upsert, update, replace") && !slices.Contains(q.Key, columnName(f.To))
-	erases := updates && (!f.Retain && q.OnEmpty != "retain" || q.Mode == "replace")
-	return erases && !f.Required && f.Value.Default == ""
 }

@@ -94,7 +94,11 @@ func encode(v reflect.Value) *yaml.Node {
 func encodeStruct(v reflect.Value) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.MappingNode}
 	for i, name := range keysOf(v.Type()) {
-		if f := v.Field(i); !f.IsZero() && (f.Kind() != reflect.Slice || f.Len() > 0) {
+		switch f := v.Field(i); {
+		case f.IsZero(), f.Kind() == reflect.Slice && f.Len() == 0:
+		case name == "null" && v.FieldByName("Constant").IsZero():
+			n.Content = append(n.Content, bareNode("constant"), bareNode("null"))
+		default:
 			n.Content = append(n.Content, bareNode(name), encode(f))
 		}
 	}

@@ -195,20 +195,3 @@ func hasExpression(v model.Value) bool {
 func testsExpression(c model.Condition) bool {
 	return c.Expression != "" || slices.ContainsFunc(slices.Concat(c.All, c.Any), testsExpression)
 }
-
-// checkOnEmpty validates what an empty value does to a stored one, and warns if the model does not decide that.
-func (g *generator) checkOnEmpty(t *target) {
-	at, q := t.at+".sql.on_empty", t.SQL
-	updates := among(q.Mode, "upsert, update")
-	g.onlyWith(at, q.OnEmpty != "" && !updates, "mode: upsert, update")
-	g.choice(at, q.OnEmpty, "retain, erase")
-	var names []string
-	for _, f := range t.Fields {
-		if f.Value != nil && len(inputsOf(*f.Value)) > 0 && f.Value.From != "$meta.time" && storesEmpty(q, f) {
-			names = append(names, columnName(f.To))
-		}
-	}
-	if updates && q.OnEmpty == "" && len(names) > 0 {
-		g.warn(at, "empty_erases", "names", strings.Join(names, ", "))
-	}
-}

@@ -55,9 +55,6 @@ func TestProblemsOfMirrorsAndEmptyValues(t *testing.T) {
 		"percentage":          {sql: "mode: mirror, max_removed: 101", code: "range", want: true},
 		"limit of an upsert":  {sql: "mode: upsert, max_removed: 1", code: "inapplicable", want: true},
 		"retaining mirror":    {sql: "mode: mirror, on_empty: retain", code: "inapplicable", want: true},
-		"undecided":           {sql: "mode: upsert", code: "empty_erases", want: true},
-		"retain":              {sql: "mode: upsert, on_empty: retain", code: "empty_erases"},
-		"erase":               {sql: "mode: update, on_empty: erase", code: "empty_erases"},
 	} {
 		problems := Validate(mustParse(t, "{source: {"+cmp.Or(c.source, "channel: {transport: file}")+"}, steps: ["+c.steps+"], targets: ["+c.before+
 			"{name: t, "+c.when+" sql: {driver: sqlite, table: t, key: a, "+cmp.Or(c.sql, "mode: mirror")+"}, fields: [{to: a, value: "+cmp.Or(c.key, "a")+"}, {to: b, value: "+cmp.Or(c.value, "b")+"}]}]}"))

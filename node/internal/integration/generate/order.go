@@ -34,7 +34,6 @@ func (g *generator) order() string {
 		}
 	}
 	g.warnOfMarkElsewhere()
-	g.warnOfCopiesBack()
 	return order
 }
 

@@ -262,6 +262,9 @@ func (d *decoder) mapping(n *yaml.Node, v reflect.Value, depth int) error {
 		if err != nil {
 			return err
 		}
+		if decodeNull(key.Value, entry[1], v) {
+			continue
+		}
 		if err := d.decode(entry[1], value, depth+1); err != nil {
 			return err
 		}
@@ -270,6 +273,22 @@ func (d *decoder) mapping(n *yaml.Node, v reflect.Value, depth int) error {
 		}
 	}
 	return nil
+}
+
+// decodeNull reads the word null under the keys for which it is a choice. Elsewhere, it leaves a key unset.
+func decodeNull(key string, n *yaml.Node, owner reflect.Value) bool {
+	if !isBare(n) || n.Value != "null" {
+		return false
+	}
+	if value, ok := owner.Addr().Interface().(*model.Value); ok && key == "constant" {
+		value.Null = true
+		return true
+	}
+	if f, ok := owner.Addr().Interface().(*model.Field); ok && key == "on_empty" {
+		f.OnEmpty = "null"
+		return true
+	}
+	return false
 }
 
 func destination(key *yaml.Node, v reflect.Value) (reflect.Value, error) {

@@ -18,6 +18,8 @@ func (g *generator) steps() (steps []deferred) {
 		code := g.step(index("steps", i), step)
 		if g.errors > before {
 			g.columns, code = columns, func() string { return g.call("filter", "() => true") }
+		} else {
+			g.noteComputed(i)
 		}
 		steps = append(steps, code)
 	}

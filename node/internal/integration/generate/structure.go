@@ -146,7 +146,10 @@ func (g *generator) optionalElement(code string, fields []field, depth int) stri
 			args = append(args, names)
 		}
 	}
-	return g.call("optional", args...)
+	if depth > 0 && fields[0].path[depth-1].List { // an element without values would only lengthen its list
+		return g.call("optional", args...)
+	}
+	return g.call("optionalOrNull", args...)
 }
 
 // targetList returns a list with one element for each element of the source list that its own fields use.
@@ -157,11 +160,15 @@ func (g *generator) targetList(s scope, t *target, fields []field, depth int) st
 			paths = append(paths, valuePaths(*f.Value)...)
 		}
 	}
-	code := g.repeat(s, loop{list: g.drivingList(paths)}, func(s scope) string { return g.structure(s, t, fields, depth) })
+	list := g.drivingList(paths)
+	code := g.repeat(s, loop{list: list}, func(s scope) string { return g.structure(s, t, fields, depth) })
 	if t.context.Output == columns.Text || slices.ContainsFunc(fields, func(f field) bool { return slices.Contains(f.Groups, depth) }) {
 		code += ".filter((value) => value !== undefined)"
 	}
-	return code
+	if t.context.Output == columns.Text || slices.ContainsFunc(fields, func(f field) bool { return f.Needed }) {
+		return code
+	}
+	return g.unlessAbsent(s, list, code, "undefined")
 }
 
 func (g *generator) fieldValue(s scope, t *target, f field) string {
@@ -191,11 +198,12 @@ func (g *generator) fieldValue(s scope, t *target, f field) string {
 		if isCopy && f.Required && !f.Retain && listsOf(f.path) == nil {
 			t.required = true
 		}
-		return g.converter(f.at+".value", o, f.Field, context) + "(" + o.code + ")"
+		return g.convertedField(s, t, f, o, context)
 	})
 }
 
 func (g *generator) checkField(t *target, f field) {
+	g.checkOnEmpty(t, f)
 	g.checkNotation(f.at+".write", f.Type, f.Write)
 	g.upTo(f.at+".max_length", f.MaxLength, 1<<31-1)
 	if f.Scale != nil {

@@ -64,7 +64,6 @@ func (g *generator) targets() (codes []string) {
 			values = appendPath(values, p)
 		}
 	}
-	g.warnOfLoss()
 	if checked {
 		g.constants = append(g.constants, "const requireValues = "+g.newCheck("expectAnyValue", values)+";")
 	}
@@ -140,6 +139,9 @@ func (g *generator) mapFunction(t *target) string {
 	}
 	if t.combined {
 		results = "[" + t.envelope(s, "rows") + "]"
+		if t.SQL != nil && t.AllowEmpty {
+			results = g.unlessAbsent(s, t.each.list, results, "[]")
+		}
 	}
 	if t.checksValues() && !g.mapsInParts(t) {
 		last = append(last, "requireValues(record);")

@@ -46,7 +46,9 @@ func isDate(typ string) bool { return typ == "date" || typ == "datetime" }
 // isParsed reports whether the text of a value must be parsed to get this type.
 func isParsed(typ string) bool { return isNumber(typ) || isDate(typ) || among(typ, "time, boolean") }
 
-func isBlank(v model.Value) bool { return v.From+v.Constant+v.Template+v.Op+v.Expression == "" }
+func isBlank(v model.Value) bool {
+	return v.From+v.Constant+v.Template+v.Op+v.Expression == "" && !v.Null
+}
 
 func constant(text string) operand {
 	o := operand{code: quote(text), constant: text}
@@ -87,7 +89,7 @@ func (g *generator) withoutDefault(s scope, at string, v model.Value, want strin
 	s.depth++
 	s.tolerant = s.tolerant || v.Default != ""
 	if !g.limit(at, s.depth, maxNesting) ||
-		!g.oneOf(at, "from, constant, template, op, expression", v.From != "", v.Constant != "", v.Template != "", v.Op != "", v.Expression != "") {
+		!g.oneOf(at, "from, constant, template, op, expression", v.From != "", v.Constant != "" || v.Null, v.Template != "", v.Op != "", v.Expression != "") {
 		return empty
 	}
 	g.onlyWith(at+".args", len(v.Args) > 0 && v.Op == "", "op")
@@ -104,6 +106,8 @@ func (g *generator) withoutDefault(s scope, at string, v model.Value, want strin
 	switch {
 	case v.From != "":
 		o = g.read(s, at, v.From)
+	case v.Null:
+		o = empty
 	case v.Template != "":
 		o = g.template(s, at+".template", v.Template, false)
 	case v.Op == "join" && v.Each != "":

@@ -14,6 +14,10 @@ import (
 var (
 	commentsAndTexts = regexp.MustCompile(`(?s)--[^\n]*|/\*.*?\*/|'[^']*'`)
 	identifierQuotes = strings.NewReplacer(`"`, "", "`", "", "[", "", "]", "")
+	innerParentheses = regexp.MustCompile(`\([^()]*\)`)
+	simpleSelect     = regexp.MustCompile(`(?is)^\s*select\s(.*?)(\bfrom\s.*)$`)
+	// mergesRows matches the queries in which a column can come from several tables.
+	mergesRows = regexp.MustCompile(`(?is)\b(union|intersect|except|natural)\b|\b(left|right|full)\b.*\busing\b`)
 )
 
 // plainSQL returns a query without its comments, its texts and the quotes of its identifiers.
@@ -48,37 +52,54 @@ func namesInQuery(query *model.Query, t model.Target) (names []string) {
 // WritesBack reports whether a target is a table that the job's query reads.
 func WritesBack(m model.Model, t model.Target) bool { return len(namesInQuery(m.Source.Query, t)) > 0 }
 
-// warnOfCopiesBack reports the columns that only get the value that the query has read from them.
-func (g *generator) warnOfCopiesBack() {
-	query := g.m.Source.Query
-	for i, t := range g.m.Targets {
-		tables := namesInQuery(query, t)
-		if len(tables) == 0 || !among(t.SQL.Mode, "update, upsert") {
-			continue
-		}
-		var columns []string
-		for _, f := range t.Fields {
-			if isCopy(f) && !slices.Contains(t.SQL.Key, f.To) && selectsUnchanged(plainSQL(query), tables, f.To) {
-				columns = append(columns, f.To)
-			}
-		}
-		if len(columns) > 0 {
-			g.warn(index("targets", i), "copied_back", "names", strings.Join(columns, ", "))
-		}
+// omitCopiesBack unmaps the columns that would only get the value that the query has read from them, because writing
+// that undoes what others have changed meanwhile. A target that writes nothing else is left as it is.
+func (g *generator) omitCopiesBack(t *target) {
+	if !t.updatesRows() || !WritesBack(g.m, t.Target) {
+		return
+	}
+	selects := selectedColumns(plainSQL(g.m.Source.Query), t.SQL)
+	isKey := func(f field) bool { return slices.Contains(t.SQL.Key, f.path[0].Name) }
+	changes := func(f field) bool { return f.isMapped() && !(isCopy(f) && selects(f.path[0].Name)) }
+	changesKey := func(f field) bool { return isKey(f) && changes(f) }
+	if slices.ContainsFunc(t.fields, changes) && !slices.ContainsFunc(t.fields, changesKey) {
+		t.fields = slices.DeleteFunc(t.fields, func(f field) bool { return !isKey(f) && !changes(f) })
 	}
 }
 
 // isCopy reports whether a field gets the unchanged value of the source field with its name.
-func isCopy(f model.Field) bool {
-	return f.Value != nil && reflect.DeepEqual(*f.Value, model.Value{From: f.Value.From}) && strings.EqualFold(f.Value.From, f.To)
+func isCopy(f field) bool {
+	isPath := reflect.DeepEqual(*f.Value, model.Value{From: f.Value.From})
+	return isPath && strings.EqualFold(columnName(f.Value.From), f.path[0].Name) && f.Round == nil && f.Write == ""
 }
 
-// selectsUnchanged reports whether a result column is neither computed nor from another table.
-func selectsUnchanged(sql string, tables []string, column string) bool {
-	name := regexp.QuoteMeta(column) + `\b`
-	if len(submatches(`\bas\s+`+name, sql)) > 0 {
-		return false
+// selectedColumns returns a test whether a result column is certainly the table's column of that name.
+func selectedColumns(sql string, table *model.SQL) func(column string) bool {
+	for innerParentheses.MatchString(sql) {
+		sql = innerParentheses.ReplaceAllString(sql, " # ")
 	}
-	qualified := submatches(`(\w+)\.`+name+`\s*(?:,|from\b)`, sql)
-	return len(qualified) == 0 || slices.Contains(tables, strings.ToLower(qualified[0][1]))
+	parts := simpleSelect.FindStringSubmatch(sql)
+	if parts == nil || mergesRows.MatchString(sql) {
+		return func(string) bool { return false }
+	}
+	qualifiers := qualifiersOf(parts[2], table)
+	items := mapped(strings.Split(strings.ToLower(parts[1]), ","), strings.TrimSpace)
+	return func(column string) bool {
+		column = strings.ToLower(column)
+		return slices.ContainsFunc(qualifiers, func(q string) bool { return slices.Contains(items, q+column) || slices.Contains(items, q+"*") })
+	}
+}
+
+// qualifiersOf returns the prefixes of a table's columns, or nil unless the clauses after SELECT name it exactly once.
+func qualifiersOf(clauses string, table *model.SQL) []string {
+	name := regexp.QuoteMeta(table.Table)
+	found := submatches(`(?:\bfrom\s|\bjoin\s|,)\s*(?:(\w+)\.)?`+name+`(?:\s+(?:as\s+)?(\w+)|[\s;]|$)`, strings.ReplaceAll(clauses, ",", " ,"))
+	if len(found) != 1 || len(submatches(`\b`+name+`(?:[^\w.]|$)`, clauses)) != 1 {
+		return nil
+	}
+	schema, alias := found[0][1], found[0][2]
+	if !strings.EqualFold(schema, table.Schema) && (schema != "" || !among(table.Schema, "public, main")) {
+		return nil
+	}
+	return []string{"", strings.ToLower(table.Table) + ".", strings.ToLower(alias) + "."}
 }

@@ -1,33 +1,47 @@
 package generate
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 	"testing"
 )
 
-func TestWarnsOfColumnsCopiedBack(t *testing.T) {
+func TestOmitsColumnsCopiedBack(t *testing.T) {
 	const all = "SELECT * FROM orders WHERE sent = 0"
-	for _, c := range []struct{ query, connection, amount, want string }{
-		{all, "db", "amount", "amount"},
-		{`SELECT o.id, o."amount" FROM shop."Orders" o`, "db", "amount", "amount"},
-		{"SELECT id, amount FROM lines JOIN orders USING (id)", "db", "amount", "amount"},
-		{all, "other", "amount", ""},
-		{all, "db", "total", ""},
-		{all, "db", "{from: amount, default: '0'}", ""},
-		{"SELECT id, amount * 2 AS amount FROM orders", "db", "amount", ""},
-		{"SELECT o.id, n.amount FROM orders o JOIN news n ON n.amount <> o.amount", "db", "amount", ""},
-		{"SELECT * FROM orders_new -- from orders", "db", "amount", ""},
+	for name, c := range map[string]struct {
+		query, connection, schema, id, amount, sent string
+		omitted                                     bool
+	}{
+		"all columns":         {query: all, omitted: true},
+		"quoted names":        {query: `SELECT o.id, o."amount" FROM shop."Orders" o`, schema: "shop", omitted: true},
+		"default schema":      {query: all, schema: "public", omitted: true},
+		"join":                {query: "SELECT id, amount FROM lines JOIN orders USING (id)", omitted: true},
+		"qualified by name":   {query: "SELECT orders.* FROM orders, news WHERE orders.id IN (SELECT id FROM orders);", omitted: true},
+		"other connection":    {query: all, connection: "other"},
+		"other schema":        {query: "SELECT * FROM staging.orders"},
+		"archive":             {query: all, schema: "archive"},
+		"other field":         {query: all, amount: "total"},
+		"default":             {query: all, amount: "{from: amount, default: '0'}"},
+		"rounded":             {query: all, amount: "amount, type: decimal, round: 1"},
+		"other row":           {query: all, id: "parent"},
+		"nothing else":        {query: all, sent: "sent"},
+		"computed":            {query: "SELECT id, amount * 2 AS amount FROM orders"},
+		"computed without AS": {query: "SELECT id, coalesce(total, amount, 0) amount FROM orders"},
+		"other table":         {query: "SELECT o.id, n.amount FROM orders o JOIN news n ON n.amount <> o.amount"},
+		"self join":           {query: "SELECT a.id, b.amount FROM orders a JOIN orders b ON b.id = a.parent"},
+		"subquery":            {query: "SELECT id, amount FROM news WHERE id IN (SELECT id FROM orders)"},
+		"union":               {query: "SELECT id, amount FROM orders UNION SELECT id, amount FROM news"},
+		"outer join":          {query: "SELECT id, amount FROM news LEFT JOIN orders USING (id, amount)"},
+		"common table":        {query: "WITH orders AS (SELECT * FROM news) SELECT * FROM orders"},
+		"comment":             {query: "SELECT * FROM orders_new -- from orders"},
 	} {
-		text := fmt.Sprintf("{source: {query: {connection: db, sql: %q}}, targets: [{name: mark, connection: %s, sql: {table: orders, mode: update, key: id}, "+
-			"fields: [{to: id, value: id}, {to: amount, value: %s}, {to: sent, value: 1}]}]}", c.query, c.connection, c.amount)
-		got := ""
-		for _, p := range Validate(mustParse(t, text)) {
-			if p.Code == "copied_back" && p.Warning {
-				got += p.Args["names"]
-			}
-		}
-		if got != c.want {
-			t.Errorf("%+v: got a warning of %q", c, got)
+		text := fmt.Sprintf("{name: x, source: {job: {}, query: {connection: db, sql: %q}}, targets: [{name: mark, connection: %s, "+
+			"sql: {driver: postgres, schema: %q, table: orders, mode: update, key: id}, fields: [{to: id, value: %s}, {to: amount, value: %s}, {to: sent, value: %s}]}]}",
+			c.query, cmp.Or(c.connection, "db"), c.schema, cmp.Or(c.id, "id"), cmp.Or(c.amount, "amount"), cmp.Or(c.sent, "1"))
+		code := Generate(mustParse(t, text)).Files["src/integration.ts"]
+		if !strings.Contains(code, `name: "sent"`) || strings.Contains(code, `name: "amount"`) == c.omitted {
+			t.Errorf("%s: want the column to be omitted: %t, got\n%s", name, c.omitted, code)
 		}
 	}
 }

@@ -27,6 +27,7 @@ func (g *generator) tableWriter(t *target, o object) string {
 	o.option("key", q.Key)
 	o.option("create", q.Create)
 	key := g.tableKey(t)
+	g.omitCopiesBack(t)
 	var list []string
 	for _, f := range t.fields {
 		if f.isMapped() {
@@ -34,7 +35,8 @@ func (g *generator) tableWriter(t *target, o object) string {
 		}
 	}
 	o.set("columns", array(list))
-	g.checkOnEmpty(t)
+	g.onlyWith(at+".on_empty", q.OnEmpty != "" && !t.updatesRows(), "mode: upsert, update")
+	g.choice(at+".on_empty", q.OnEmpty, "retain, erase")
 	g.onlyWith(at+".max_removed", q.MaxRemoved != nil && q.Mode != "mirror", "mode: mirror")
 	switch q.Mode {
 	case "mirror":
@@ -79,7 +81,7 @@ func (g *generator) column(t *target, f field) (o object) {
 	if cast := columns.Placeholder(driver, f.Field); cast != "?" {
 		o.option("cast", cast)
 	}
-	o.option("retain", f.Retain || t.SQL.OnEmpty == "retain" && !slices.Contains(t.SQL.Key, name))
+	g.emptyColumn(t, f, &o)
 	o.option("assumed", columns.Assumed(t.SQL, f.Field, name))
 	if t.SQL.Create {
 		if f.Declared != "" && !columnType.MatchString(f.Declared) {

@@ -46,7 +46,8 @@ type SQL struct {
 	Key    []string `json:"key,omitempty"`
 	Create bool     `json:"create,omitempty"` // creates the table if it does not exist
 
-	// OnEmpty is what an empty value does in an upsert or update: retain the stored value, or erase it (the default).
+	// OnEmpty is what empty text does in an upsert or update: retain the stored value, or erase it. Without it, empty
+	// text retains, and null erases. With retain, a JSON or SQL null retains too.
 	OnEmpty string `json:"on_empty,omitempty"`
 	// MaxRemoved is the percentage of its rows that a mirror removes without a confirmation; default 50.
 	MaxRemoved *int `json:"max_removed,omitempty"`

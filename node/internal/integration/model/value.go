@@ -1,9 +1,10 @@
 package model
 
-// Value has one of From, Constant, Template, Op and Expression.
+// Value has one of From, Constant, Null, Template, Op and Expression.
 type Value struct {
 	From       string  `json:"from,omitempty"`     // a path
 	Constant   string  `json:"constant,omitempty"` // numbers and dates in plain notation
+	Null       bool    `json:"null,omitempty"`     // the constant null, which deletes; in YAML, {constant: null}
 	Template   string  `json:"template,omitempty"` // text with {PATH} or {PATH|DATE PATTERN}; {{ and }} are braces
 	Op         string  `json:"op,omitempty"`       // a function of Args
 	Args       []Value `json:"args,omitempty"`
@@ -52,9 +53,12 @@ type Field struct {
 	Quoted   bool   `json:"quoted,omitempty"`   // the target stores text
 	Required bool   `json:"required,omitempty"` // an empty value is invalid
 	Needed   bool   `json:"needed,omitempty"`   // the target has no default, so the field must be mapped
-	Retain   bool   `json:"retain,omitempty"`   // an empty or absent value leaves the stored one unchanged
+	Retain   bool   `json:"retain,omitempty"`   // an empty value, or a JSON or SQL null, leaves the stored one unchanged
 	Exact    bool   `json:"exact,omitempty"`    // text is not trimmed, and empty text is a value
 	Clear    bool   `json:"clear,omitempty"`    // empties a field of an HL7 message; it excludes Value
+
+	// OnEmpty is what a document gets for empty text: omit (the default), null or text.
+	OnEmpty string `json:"on_empty,omitempty"`
 
 	MaxLength int    `json:"max_length,omitempty"`
 	Scale     *int   `json:"scale,omitempty"`

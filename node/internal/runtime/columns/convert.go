@@ -29,6 +29,8 @@ type Context struct {
 	Zone   string // of the target
 	Key    bool   // the column identifies a row
 	Output Output
+	// OmitsEmpty makes an empty value undefined in any output.
+	OmitsEmpty bool
 }
 
 // Conversion is a call of one of the SDK's converter factories.
@@ -107,7 +109,7 @@ func Convert(f model.Field, in Context) Conversion {
 	c.set("default", f.Value.Default)
 	required := f.Required && !f.Retain
 	c.set("required", required)
-	c.set("nullable", !required && (in.Output == Row || in.Output == Cell))
+	c.set("nullable", !required && !in.OmitsEmpty && (in.Output == Row || in.Output == Cell))
 	return c
 }
 

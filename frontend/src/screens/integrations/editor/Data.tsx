@@ -9,7 +9,7 @@ import { withLabels } from '../../../shared/integrations/labels'
 import { Original } from '../../../shared/ui/Cause'
 import { Blank } from '../../../shared/ui/states'
 import { t } from '../../../text'
-import { cellsOf, unwrapped } from './cells'
+import { cellsOf, stateLabel, unwrapped } from './cells'
 import { useEditing } from './context'
 import { More } from './controls'
 import { writesHl7 } from './hl7fields'
@@ -17,6 +17,7 @@ import { Hl7Preview, isHl7Result } from './Hl7Preview'
 import { MailPreview, type TableMail } from './MailPreview'
 import type { Entry } from './parts'
 import { SampleInput, SampleMail } from './Sample'
+import { asksForEmpty } from './tableMode'
 
 export function Data({ entry }: { entry: Entry }) {
   const { draft: { model, sample, preview, analysis, version, synced, failure, opened } } = useEditing()
@@ -63,7 +64,7 @@ function Stage({ entry: { stage, member, rejects }, data }: { entry: Entry; data
       </div>
       {records.length > 0 && showsMails && <MailPreview mails={records as TableMail[]} />}
       {records.length > 0 && showsHl7 && <Hl7Preview results={records} />}
-      {records.length > 0 && !showsMails && !showsHl7 && <Records records={displayed} asDocuments={target !== undefined && !target.sql} />}
+      {records.length > 0 && !showsMails && !showsHl7 && <Records records={displayed} asDocuments={target !== undefined && !target.sql} updatesRows={asksForEmpty(target?.sql?.mode)} />}
       {data.repeated_lines && (!member || target?.sql?.key) && <p className="small warn-text">{t('builder.repeatedKeys', { n: data.counts.repeated ?? 0, lines: data.repeated_lines.join(', ') })}</p>}
       {rejected.length > 0 && <Rejected all={rejected} />}
       {member?.list === 'steps' && steps?.[member.index]?.changed && <p className="small quiet">{t('builder.changed.preview')}</p>}
@@ -76,35 +77,36 @@ function Stage({ entry: { stage, member, rejects }, data }: { entry: Entry; data
 const maxCells = 100
 
 /** A table; with `asDocuments`, records that have lists are shown as JSON. */
-const Records = memo(({ records, asDocuments }: { records: readonly unknown[]; asDocuments: boolean }) => {
+const Records = memo(({ records, asDocuments, updatesRows }: { records: readonly unknown[]; asDocuments: boolean; updatesRows: boolean }) => {
   const isJSON = asDocuments && records.some((record) => cellsOf(record).some(([, value]) => Array.isArray(value)))
   return (
     <div className="builder-records" tabIndex={0} role="group" aria-label={t('builder.results')}>
-      {isJSON ? records.map((record, i) => <pre key={i}>{writeJSON(record, 2)}</pre>) : <Table records={records} />}
+      {isJSON ? records.map((record, i) => <pre key={i}>{writeJSON(record, 2)}</pre>) : <Table records={records} absent={t(updatesRows ? 'builder.data.unchanged' : 'builder.data.absent')} />}
     </div>
   )
 })
 
-/** A single record has one row per field. */
-function Table({ records }: { records: readonly unknown[] }) {
+/** A single record has one row per field. `absent` stands for a field that only other records have. */
+function Table({ records, absent }: { records: readonly unknown[]; absent: string }) {
   const rows = records.slice(0, maxCells).map((record) => new Map(cellsOf(record)))
   // The fields that steps have added come first, so that they are visible without scrolling.
   const names = [...new Set(rows.flatMap((row) => [...row.keys()]))].sort((a, b) => Number(b.startsWith('$')) - Number(a.startsWith('$')))
   const header = (name: string, scope: string) => <th key={name} scope={scope} data-added={name.startsWith('$') || undefined}>{name}</th>
   const [only] = rows
-  if (only && rows.length === 1) return <table><tbody>{names.map((name) => <tr key={name}>{header(name, 'row')}<Cell value={only.get(name)} isFirst /></tr>)}</tbody></table>
+  if (only && rows.length === 1) return <table><tbody>{names.map((name) => <tr key={name}>{header(name, 'row')}<Cell value={only.get(name)} absent={absent} isFirst /></tr>)}</tbody></table>
   const columns = names.slice(0, maxCells)
   return (
     <table>
       <thead><tr>{columns.map((name) => header(name, 'col'))}</tr></thead>
-      <tbody>{rows.map((row, i) => <tr key={i}>{columns.map((name) => <Cell key={name} value={row.get(name)} isFirst={i === 0} />)}</tr>)}</tbody>
+      <tbody>{rows.map((row, i) => <tr key={i}>{columns.map((name) => <Cell key={name} value={row.get(name)} absent={absent} isFirst={i === 0} />)}</tr>)}</tbody>
     </table>
   )
 }
 
-function Cell({ value, isFirst }: { value: unknown; isFirst: boolean }) {
-  if (Array.isArray(value)) return <td><More title={t('builder.elements', { n: value.length })} open={isFirst && value.length <= 5}><Table records={value} /></More></td>
-  return value === null ? <td className="quiet"><i>null</i></td> : <td>{shown(value ?? '').slice(0, 2000)}</td>
+function Cell({ value, absent, isFirst }: { value: unknown; absent: string; isFirst: boolean }) {
+  if (Array.isArray(value)) return <td><More title={t('builder.elements', { n: value.length })} open={isFirst && value.length <= 5}><Table records={value} absent={absent} /></More></td>
+  const state = stateLabel(value, absent)
+  return state === undefined ? <td>{shown(value).slice(0, 2000)}</td> : <td className="quiet"><i>{state}</i></td>
 }
 
 function Rejected({ all }: { all: readonly IntegrationPreviewRejection[] }) {

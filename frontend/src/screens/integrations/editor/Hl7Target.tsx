@@ -72,6 +72,7 @@ function Change({ at, field }: { at: Path; field: IntegrationField }) {
             <Choice at={[...at, 'type']} label="builder.typeOf" group="type" values={['text', 'decimal', 'date', 'time', 'datetime', 'boolean']} onChange={(next) => set(at, { ...field, type: next, write: undefined })} />
             <ValueOptions at={[...at, 'value']} type={type} />
             <Notation at={[...at, 'write']} label="builder.write" type={type} placeholder={t('builder.write.standard')} />
+            <Choice at={[...at, 'on_empty']} label="builder.emptyValue" group="emptyField" values={['text', 'null']} onChange={(next) => set([...at, 'on_empty'], next === 'null' ? next : undefined)} />
           </div>
           <Check at={[...at, 'required']} label="builder.field.required" />
           <Check at={[...at, 'retain']} label="builder.hl7.retain" />

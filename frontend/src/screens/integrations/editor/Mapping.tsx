@@ -8,6 +8,7 @@ import { t } from '../../../text'
 import { optionText, useEditing, useError } from './context'
 import { AddNamed, Check, Choice, Count, IconButton, Text, valueTypes } from './controls'
 import { moved, put } from './draft'
+import { emptyChoices, offersOnEmpty } from './onEmpty'
 import { escapeName, pathLabel } from './paths'
 import { Notation, Value, ValueOptions } from './Value'
 
@@ -100,6 +101,7 @@ function FieldOptions({ at, target, field }: { at: Path; target: IntegrationTarg
         {type === 'decimal' && <Count at={[...at, 'scale']} label="builder.scale" />}
         {type === 'text' && <Count at={[...at, 'max_length']} label="builder.maxLength" />}
         {(field.quoted || target.mail?.table || (target.file ?? target.mail?.attachment)?.format === 'csv') && <Notation at={[...at, 'write']} label="builder.write" type={type} placeholder={t('builder.write.standard')} />}
+        {offersOnEmpty(target, field) && <Choice at={[...at, 'on_empty']} label="builder.emptyValue" group="emptyField" values={emptyChoices(target, field)} />}
       </div>
       <Check at={[...at, 'required']} label="builder.field.required" />
       {['upsert', 'update'].includes(target.sql?.mode ?? '') && (target.sql?.on_empty !== 'retain' || field.retain) && <Check at={[...at, 'retain']} label="builder.field.retain" />}

@@ -5,7 +5,7 @@ import { useState } from 'react'
 import { base64Of } from '../../../api/base64'
 import type { Opened } from '../../../api/files'
 import * as api from '../../../api/operations'
-import type { IntegrationSample, IntegrationTarget } from '../../../api/types'
+import type { IntegrationSample } from '../../../api/types'
 import { titleOf } from '../../../shared/messages/words'
 import { pickFiles } from '../../../shared/ui/file'
 import { Failed, Shown } from '../../../shared/ui/states'
@@ -36,14 +36,6 @@ function withExpectedFields(draft: Draft): Draft {
   if (missing.length === 0) return draft
   const others = (model.source.fields ?? []).filter(({ path }) => !analysis.added.includes(path) && !missing.some((one) => one.path === path))
   return put(draft, ['model', 'source', 'fields'], [...others, ...missing])
-}
-
-/** Prevents a record without a field from erasing the columns that it fills. */
-function retaining(target: IntegrationTarget, path: string): IntegrationTarget {
-  const { sql, fields } = target
-  if (!sql || !fields || !['upsert', 'update'].includes(sql.mode)) return target
-  const uses = [path, `$rows[].${path}`].map((one) => `"from":${JSON.stringify(one)}`)
-  return { ...target, fields: fields.map((one) => (!sql.key?.includes(pathLabel(one.to)) && uses.some((use) => JSON.stringify(one).includes(use)) ? { ...one, retain: true } : one)) }
 }
 
 export const withSample = (draft: Draft, sample: IntegrationSample | undefined): Draft =>
@@ -136,7 +128,6 @@ export function ShapeChanges() {
     const fields = model.source.fields ?? []
     const field = [...fields, ...opened?.model.source.fields ?? []].find((one) => one.path === path)
     edit((now) => put(without(now, path), ['model', 'source', 'fields'], [...fields.filter((one) => one.path !== path), { ...field, path, optional: true }]))
-    edit((now) => put(now, ['model', 'targets'], now.model.targets.map((one) => retaining(one, path))))
   }
   return (
     <section className={`box builder-stack builder-shape ${missing.length > 0 ? 'warn' : ''}`} aria-label={t('builder.shape')}>

@@ -14,7 +14,7 @@ import { listsOf, pathOptions } from './paths'
 import { Template } from './Template'
 
 /** `each` is a join over a list, which also has `op`. */
-const kinds = ['constant', 'template', 'each', 'op', 'expression'] as const
+const kinds = ['constant', 'null', 'template', 'each', 'op', 'expression'] as const
 
 /** The labels of the arguments that are not simply values. */
 const roles: Record<string, string[]> = {
@@ -52,6 +52,7 @@ export function Value({ at, label, isMapping = false, isConstant = false }: Prop
     setChosen(next)
     if (option === null || option === '.') set(undefined)
     else if (!next) set({ ...(value?.from && value), from: option })
+    else if (next === 'null') set({ null: true })
     else if (next === 'each') set(kind === 'each' ? value : listAsText(listsOf(fields)[0] ?? '', fields))
     else if (next !== kind) set(next === 'template' && value?.from ? { template: `{${value.from}}` } : {})
   }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { IntegrationTarget } from '../../../api/types'
-import { cellsOf, unwrapped } from './cells'
+import { cellsOf, stateLabel, unwrapped } from './cells'
 
 it.each([
   [{ http: {} }, { json: { no: 1, query: 2 }, query: { page: 3 } }, ['no', 'query', '(Query).page']],
@@ -9,4 +9,8 @@ it.each([
   [{ sql: { mode: 'insert' } }, { key: 1, json: 2 }, ['key', 'json']],
 ])('the preview of %o names the mapped fields without their wrapper', (target, record, names) => {
   expect(cellsOf(unwrapped(target as IntegrationTarget, record)).map(([name]) => name)).toEqual(names)
+})
+
+it('labels absent, null and empty text differently, and no value', () => {
+  expect([undefined, null, '', 0, false].map((value) => stateLabel(value, 'absent'))).toEqual(['absent', 'null', 'empty text', undefined, undefined])
 })

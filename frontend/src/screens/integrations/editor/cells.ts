@@ -10,6 +10,13 @@ export function cellsOf(value: unknown, name = ''): [string, unknown][] {
   return Object.entries(value).flatMap(([key, inner]) => cellsOf(inner, name === '' ? key : `${name}.${key}`))
 }
 
+/** Names the state of a cell without a value, so that absent, null and empty text look different. */
+export function stateLabel(value: unknown, absent: string): string | undefined {
+  if (value === undefined) return absent
+  if (value === null) return 'null'
+  return value === '' ? t('builder.data.empty') : undefined
+}
+
 /** The values of a record, and of the first element of each list, by the label of their path. */
 export const examplesOf = (record: unknown, parent = ''): [string, unknown][] =>
   cellsOf(record, parent).flatMap(([name, value]) => (Array.isArray(value) ? examplesOf(value[0], `${name}[]`) : [[name, value]]))

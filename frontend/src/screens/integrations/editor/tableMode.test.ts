@@ -4,9 +4,9 @@ import { inMode } from './tableMode'
 
 const table = (sql: object): IntegrationTarget => ({ name: 't', sql: { driver: 'sqlite', table: 't', mode: 'insert', ...sql }, fields: [{ to: 'price', retain: true }] })
 
-it('a table that starts to update rows erases nothing', () => {
-  expect(inMode(table({}), 'upsert', ['sku']).sql).toMatchObject({ key: ['sku'], on_empty: 'retain' })
-  expect(inMode(table({ mode: 'mirror', max_removed: 5 }), 'update', undefined).sql).toMatchObject({ on_empty: 'retain', max_removed: undefined })
+it('a table that starts to update rows has the default of the YAML', () => {
+  expect(inMode(table({}), 'upsert', ['sku']).sql).toMatchObject({ key: ['sku'], on_empty: undefined })
+  expect(inMode(table({ mode: 'mirror', max_removed: 5 }), 'update', undefined).sql).toMatchObject({ on_empty: undefined, max_removed: undefined })
   expect(inMode(table({ mode: 'upsert', on_empty: 'erase' }), 'update', undefined).sql?.on_empty).toBe('erase')
 })
 

@@ -8,10 +8,9 @@ export function inMode(target: IntegrationTarget, mode: string, proposedKey: str
   const { sql, fields } = target
   if (!sql) return target
   const key = mode === 'insert' ? undefined : sql.key ?? (mode === 'replace' ? undefined : proposedKey)
-  const onEmpty = asksForEmpty(sql.mode) ? sql.on_empty : 'retain'
   return {
     ...target,
-    sql: { ...sql, mode, key, on_empty: asksForEmpty(mode) ? onEmpty : undefined, max_removed: mode === 'mirror' ? sql.max_removed : undefined },
+    sql: { ...sql, mode, key, on_empty: asksForEmpty(mode) ? sql.on_empty : undefined, max_removed: mode === 'mirror' ? sql.max_removed : undefined },
     fields: mode === 'mirror' ? fields?.map((field) => ({ ...field, retain: undefined })) : fields,
   }
 }

@@ -22,7 +22,7 @@ order: listed
 targets:
   - name: stock
     connection: demo.db
-    sql: {driver: sqlite, table: stock, mode: upsert, key: item, create: true, on_empty: retain}
+    sql: {driver: sqlite, table: stock, mode: upsert, key: item, create: true}
     fields:
       - {to: item, value: Item, type: text}
       - {to: name, value: Name, type: text}

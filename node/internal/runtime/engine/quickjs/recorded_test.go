@@ -87,7 +87,7 @@ func TestRecordedConversions(t *testing.T) {
 		one := recorded[i]
 		for j, got := range outcomes {
 			calls++
-			if got == one.outcomes[j] || isCorrected(one.outcomes[j], got) || countsSpaces(one.function, one.calls[j]) {
+			if got == one.outcomes[j] || isCorrected(one.outcomes[j], got) || countsSpaces(one.function, one.calls[j]) || one.tookNilForValue(j) {
 				continue
 			}
 			if differences++; differences <= maxDifferences {
@@ -111,6 +111,13 @@ func isCorrected(recorded, got string) bool {
 // cases in the area functions of node/tests/integration pin the new results.
 func countsSpaces(function string, args []string) bool {
 	return function == "fn.substring" && (args[0] == `" a-b--c "` || args[0] == `{"#text": " a-b "}`)
+}
+
+// tookNilForValue reports whether a call has passed an element with xsi:nil to a function that did not recognize it.
+func (r recording) tookNilForValue(call int) bool {
+	isAffected := func(name string) bool { return strings.HasPrefix(r.function, name) }
+	return strings.Contains(strings.Join(r.calls[call], ""), `{"@nil": "true"}`) &&
+		slices.ContainsFunc([]string{`comparison("empty"`, "fn.count", "fn.first", "toJson"}, isAffected)
 }
 
 func (r recording) title() string {

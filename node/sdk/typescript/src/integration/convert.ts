@@ -6,4 +6,5 @@ export { at, expectAnyValue, expectFields, hl7Values, list, nonEmpty, optional, 
 export { hl7Field, hl7Segment, hl7Segments } from "./hl7segments";
 export { hl7Repetitions } from "./hl7repetitions";
 export { xmlText } from "./xmltext";
+export { byState, combinedState, hl7State, nil, optionalOrNull, stateAt, stepState } from "./states";
 export { everyElement, fromResponse, pendingValue, withoutResponses } from "./responsefields";

@@ -1,7 +1,7 @@
 /** Converters for the types of fields. Each retains a value or throws Invalid. Numbers and dates are text in plain notation. */
 import { json } from "@signalbox/sdk";
 import { nodeFunction } from "./convertnative";
-import { isLongNumber, text } from "./convertpaths";
+import { isLongNumber, isNil, text } from "./convertpaths";
 import { pure } from "./formula";
 import type { Data } from "./types";
 
@@ -117,7 +117,7 @@ function embedded(word: string): unknown {
 export function toJson(label: string, { default: fallback, ...options }: JsonOptions = {}): Converter {
   const asText = toText(label, options);
   return pure((value: unknown) => {
-    const given = (typeof value === "string" ? value.trim() || undefined : value) ?? fallback;
+    const given = (typeof value === "string" ? value.trim() || undefined : isNil(value) ? undefined : value) ?? fallback;
     if (given === undefined) return asText(given);
     const result = typeof given === "string" ? embedded(given) : given;
     return options.as ? asText(JSON.stringify(result)) : result;

@@ -23,8 +23,19 @@ export const isStructure = (value: unknown): value is Record<string, unknown> =>
 
 const isBlank = (value: unknown): boolean => value === undefined || value === null || (typeof value === "string" && value.trim() === "");
 
-/** Whether a value is blank, or contains only blank values. */
-export const isEmpty = (value: unknown): boolean => (isStructure(value) ? Object.values(value).every(isEmpty) : isBlank(value));
+/** Whether a value is an XML element with xsi:nil, under any prefix. */
+export function isNil(value: unknown): boolean {
+  if (!isStructure(value)) return false;
+  let found = false;
+  for (const name in value) {
+    if (name[0] !== "@") return false;
+    found ||= /^@(.*[:}])?nil$/.test(name) && /^\s*(true|1)\s*$/.test(String(value[name]));
+  }
+  return found;
+}
+
+/** Whether a value is blank or nil, or contains only such values. */
+export const isEmpty = (value: unknown): boolean => (isStructure(value) ? Object.values(value).every(isEmpty) || isNil(value) : isBlank(value));
 
 /** Returns a path as integration.yaml writes it. */
 const labelOf = (path: FieldPath): string =>
@@ -133,7 +144,7 @@ function has(value: Data, path: FieldPath, from: number, attributes?: readonly s
     if (step === 0) return list(value).every((element) => has(element, path, i + 1, attributes));
     if (typeof value !== "object" || value === null) return step === "#text" || (i > 0 && isBlank(value));
     if (isArray(value)) unexpectedList(i === 0 ? path : path.slice(0, i));
-    if (!hasOwn(value, step)) return step === "#text";
+    if (!hasOwn(value, step)) return step === "#text" || isNil(value);
     if (path[i + 1] === 0) requireOneSpelling(value, step);
     value = value[step];
   }

@@ -18,6 +18,8 @@ export interface TableColumn {
   cast?: string;
   /** Null leaves the stored value unchanged. */
   retain?: boolean;
+  /** Undefined leaves the stored value unchanged, and null erases it. */
+  optional?: boolean;
   /** The type for which its values are converted. A run fails if the actual type could change them. */
   assumed?: string;
   /** The type and NOT NULL constraint in a new table. */
@@ -108,22 +110,27 @@ export class Statements {
     return `INSERT INTO ${this.#table} (${this.#names(this.#columns)}) VALUES (${this.#columns.map((c) => this.#value(c)).join(", ")})`;
   }
 
-  upsert(): string {
-    const others = this.#others.map((c) => this.#name(c));
+  /** In the `coalesced` columns, NULL leaves the stored value unchanged. */
+  upsert(coalesced: readonly TableColumn[] = []): string {
+    const changes = (proposed: (name: string) => string): string[] => this.#others.map((c) => {
+      const name = this.#name(c);
+      return `${name} = ${coalesced.includes(c) ? `COALESCE(${proposed(name)}, ${this.#table}.${name})` : proposed(name)}`;
+    });
     if (this.#driver !== "mysql") {
-      const action = others.length > 0 ? `UPDATE SET ${others.map((name) => `${name} = excluded.${name}`).join(", ")}` : "NOTHING";
+      const action = this.#others.length > 0 ? `UPDATE SET ${changes((name) => `excluded.${name}`).join(", ")}` : "NOTHING";
       return `${this.insert()} ON CONFLICT (${this.#names(this.#key)}) DO ${action}`;
     }
     // MySQL updates the row that conflicts in any unique index. The subquery fails if that row has another key.
     const key = this.#key.map((c) => this.#name(c));
     const sameRow = `IF(${key.map((name) => `${name} = VALUES(${name})`).join(" AND ")}, 1, (SELECT 1 UNION SELECT 2))`;
     const guard = `${key[0]!} = IF(${sameRow}, ${key[0]!}, NULL)`;
-    return `${this.insert()} ON DUPLICATE KEY UPDATE ${[guard, ...others.map((name) => `${name} = VALUES(${name})`)].join(", ")}`;
+    return `${this.insert()} ON DUPLICATE KEY UPDATE ${[guard, ...changes((name) => `VALUES(${name})`)].join(", ")}`;
   }
 
-  update(): string {
+  /** `coalesced` is as in `upsert`. */
+  update(coalesced: readonly TableColumn[] = []): string {
     const changes = this.#others.length > 0
-      ? this.#others.map((c) => `${this.#name(c)} = ${this.#value(c)}`)
+      ? this.#others.map((c) => `${this.#name(c)} = ${coalesced.includes(c) ? `COALESCE(${this.#value(c)}, ${this.#name(c)})` : this.#value(c)}`)
       : this.#key.map((c) => `${this.#name(c)} = ${this.#name(c)}`);
     return `UPDATE ${this.#table} SET ${changes.join(", ")} WHERE ${this.#match()}`;
   }

@@ -6,6 +6,7 @@ import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable, isFakeDatabase } from "./node";
 import { checkNoNul, describeValues, detailsOf } from "./refusal";
 import { Statements, type TableColumn, type TableName } from "./statements";
+import { noOmissions, type Omissions, omissionsOf } from "./tablecatalog";
 import { engineReachOf } from "./tableengines";
 import { inKeyOrder, type KeyedTable, keyIgnoresCase, keyText, type Plan, type Write } from "./tablekeys";
 import { atomically, executorOf, inQueryTransaction } from "./transaction";
@@ -21,6 +22,10 @@ export interface TableOptions extends TableName {
   columns: readonly TableColumn[];
 }
 
+interface WrittenTable extends KeyedTable {
+  omissions: (tx: SqlExecutor) => Omissions;
+}
+
 /** SQLSTATEs of invalid data, constraints, a view's check option, an oversized index entry and a trigger's exception. */
 const dataStates = /^(22|23|44|54000|45000|P0001)/;
 /** MySQL's errors for a truncated value, an incorrect one, and characters that a column lacks. They can have a general SQLSTATE. */
@@ -30,6 +35,11 @@ const mysqlSeveralRows = 1242;
 /** SQLITE_TOOBIG, SQLITE_CONSTRAINT and SQLITE_MISMATCH. */
 const sqliteDataErrors = [18, 19, 20];
 const keysPerQuery = 50;
+/**
+ * Fewer rows do not repay reading the catalog. A rejected batch is also bisected below this size, so that a stored row
+ * is only updated: a CHECK constraint applies to the incomplete row that an upsert proposes.
+ */
+const minCoalescedRows = 64;
 
 function rejection(driver: string, error: unknown): string | undefined {
   if (!ServiceError.is(error, "sql_failed", "invalid_arguments")) return undefined;
@@ -40,8 +50,8 @@ function rejection(driver: string, error: unknown): string | undefined {
   return byNumber || byValue ? error.message.replace(` (row at index ${row})`, "") : undefined;
 }
 
-function update(tx: SqlExecutor, options: TableOptions, statements: Statements, rows: Data[]): void {
-  let found = tx.execMany(statements.update(), statements.bind(rows)).affected >= rows.length;
+function update(tx: SqlExecutor, options: TableOptions, statements: Statements, rows: Data[], coalesced: readonly TableColumn[]): void {
+  let found = tx.execMany(statements.update(coalesced), statements.bind(rows)).affected >= rows.length;
   // A key that matches several rows can make up for one that matches none.
   for (let i = 0; found && rows.length > 1 && i < rows.length; i += keysPerQuery) {
     found = Number(tx.one(...statements.allExist(rows.slice(i, i + keysPerQuery)))?.found) === 1;
@@ -52,25 +62,35 @@ function update(tx: SqlExecutor, options: TableOptions, statements: Statements, 
 }
 
 /** Writes the given columns of rows. */
-function columnWriter(options: TableOptions, columns: readonly TableColumn[]): Write {
+function columnWriter(options: TableOptions, columns: readonly TableColumn[], { coalesced, insertable } = noOmissions): Write {
   const statements = new Statements(options, columns, options.key ?? []);
-  const complete = columns.length === options.columns.length;
-  if (options.mode === "update") return (tx, rows) => { update(tx, options, statements, rows); };
+  if (options.mode === "update") return (tx, rows) => { update(tx, options, statements, rows, coalesced); };
   const upsert = options.mode === "upsert" || options.mode === "mirror";
-  const sql = upsert ? statements.upsert() : statements.insert();
+  const sql = upsert ? statements.upsert(coalesced) : statements.insert();
   const combining = statements.combining(upsert ? "upsert" : "insert");
+  const omitted = options.columns.filter((column) => !columns.includes(column));
+  const areParameters = omitted.length === 0 && statements.plainNames && !coalesced.some(({ optional }) => optional);
+  // An upsert that omits a NOT NULL column fails even if the row exists.
+  const updatesFirst = upsert && omitted.some((column) => !insertable.includes(column));
   return (tx, rows) => {
-    const bound = complete && statements.plainNames ? rows : statements.bind(rows);
-    // An upsert that omits a NOT NULL column fails even if the row exists.
-    if (upsert && !complete && tx.execMany(statements.update(), bound).affected === rows.length) return;
+    const bound = areParameters ? rows : statements.bind(rows);
+    if (updatesFirst && tx.execMany(statements.update(coalesced), bound).affected === rows.length) return;
     tx.execMany(sql, bound, combining);
   };
 }
 
-function hasEmpty(rows: Data[], columns: readonly TableColumn[]): boolean {
-  for (const { name } of columns) for (let i = 0, n = rows.length; i < n; i++) if (rows[i][name] === null) return true;
+/** The value with which a row leaves a column unchanged, or gives it its default. */
+const omissionOf = ({ retain }: TableColumn): null | undefined => (retain === true ? null : undefined);
+
+const omissibleOf = ({ columns, key = [] }: TableOptions): TableColumn[] =>
+  columns.filter(({ name, retain, optional }) => (retain === true || optional === true) && !key.includes(name));
+
+function hasValue(rows: Data[], name: string, value: null | undefined): boolean {
+  for (let i = 0, n = rows.length; i < n; i++) if (rows[i][name] === value) return true;
   return false;
 }
+
+const omittedIn = (rows: Data[], columns: readonly TableColumn[]): TableColumn[] => columns.filter((column) => hasValue(rows, column.name, omissionOf(column)));
 
 /** Returns lists of rows with the same empty columns, to be written in order. Rows with the same key stay in order. */
 function groupByEmpty(rows: Data[], optional: readonly TableColumn[], key: readonly string[]): { groups: Data[][]; isReordered: boolean } {
@@ -79,7 +99,7 @@ function groupByEmpty(rows: Data[], optional: readonly TableColumn[], key: reado
   const combinations = new Map<string, string>();
   let isReordered = false;
   for (const row of rows) {
-    const combination = optional.map(({ name }) => (row[name] === null ? "0" : "1")).join("");
+    const combination = optional.map((column) => (row[column.name] === omissionOf(column) ? "0" : "1")).join("");
     const id = keyText(row, key);
     if ((combinations.get(id) ?? combination) !== combination) {
       open.clear();
@@ -98,26 +118,37 @@ function groupByEmpty(rows: Data[], optional: readonly TableColumn[], key: reado
   return { groups, isReordered };
 }
 
-/** Omits empty `retain` columns, with one statement per combination. */
-function rowWriter(options: TableOptions, table: KeyedTable): Write {
+/** Writes rows that omit columns, with one statement for each combination of those that COALESCE cannot handle. */
+function planOfOmitting(options: TableOptions, rows: Data[], omitted: readonly TableColumn[], omissions: Omissions): Plan {
   const { columns, mode, key = [] } = options;
-  const optional = columns.filter(({ name, retain }) => retain === true && !key.includes(name));
-  const writeComplete = columnWriter(options, columns);
-  if (optional.length === 0) return writeComplete;
-  const overwrites = mode !== "insert" && mode !== "replace";
-  return inKeyOrder(table, (rows): Plan => {
-    if (!hasEmpty(rows, optional)) return { write: (tx) => { writeComplete(tx, rows); } };
-    const { groups, isReordered } = groupByEmpty(rows, optional, key);
-    const write: Plan["write"] = (tx) => {
-      for (const alike of groups) columnWriter(options, columns.filter((c) => !optional.includes(c) || alike[0][c.name] !== null))(tx, alike);
-    };
-    if (!overwrites || !isReordered) return { write };
-    return { write, expected: { stored: [...new Map(rows.map((row) => [keyText(row, key), row])).values()] } };
+  // NULL cannot stand for both states.
+  const coalesced = omitted.filter((c) => omissions.coalesced.includes(c) && !(c.optional === true && hasValue(rows, c.name, null)));
+  const others = omitted.filter((c) => !coalesced.includes(c));
+  const { groups, isReordered } = others.length === 0 ? { groups: [rows], isReordered: false } : groupByEmpty(rows, others, key);
+  const write: Plan["write"] = (tx) => {
+    for (const alike of groups) {
+      const given = columns.filter((c) => !others.includes(c) || alike[0][c.name] !== omissionOf(c));
+      columnWriter(options, given, { ...omissions, coalesced })(tx, alike);
+    }
+  };
+  if (mode === "insert" || mode === "replace" || !isReordered) return { write };
+  return { write, expected: { stored: [...new Map(rows.map((row) => [keyText(row, key), row])).values()] } };
+}
+
+/** Leaves the columns that a row omits unchanged. In a new row, they get their default. */
+function rowWriter(options: TableOptions, table: WrittenTable): Write {
+  const omissible = omissibleOf(options);
+  const writeComplete = columnWriter(options, options.columns);
+  if (omissible.length === 0) return writeComplete;
+  return inKeyOrder(table, (rows, tx): Plan => {
+    const omitted = omittedIn(rows, omissible);
+    if (omitted.length === 0) return { write: () => { writeComplete(tx, rows); } };
+    return planOfOmitting(options, rows, omitted, rows.length < minCoalescedRows ? noOmissions : table.omissions(tx));
   });
 }
 
 /** Replaces the rows of each key. Of several results with one key, the last one counts. */
-function replacingWriter(options: TableOptions, table: KeyedTable): Write {
+function replacingWriter(options: TableOptions, table: WrittenTable): Write {
   const { key = [] } = options;
   const byKey = new Statements(options, table.key, key);
   const insert = rowWriter(options, table);
@@ -163,15 +194,23 @@ function intentOfTable({ connection, schema = "", table, mode, key = [], create 
   return { kind: "sql", settings: { connection, schema, table, mode, key: key.join(", "), create, max_removed: mirror?.maxRemoved, retain, cast } };
 }
 
-/** Writes rows that have every column, with null for an empty value. In the mode replace, a result is `{ key, rows }`. */
+/** Returns a row in which null always means NULL. */
+function withoutOmitted(options: TableOptions, row: Data): Data {
+  const omitted = omittedIn([row], omissibleOf(options)).map(({ name }) => [name, undefined]);
+  return { ...row, ...Object.fromEntries(omitted) };
+}
+
+/** Writes rows that have every column, with null for NULL; see also `retain` and `optional`. In the mode replace, a result is `{ key, rows }`. */
 export function toTable(options: TableOptions): Writer {
   const { connection, driver, mode, columns, key = [] } = options;
   const replaces = mode === "replace";
   let isTransactional: boolean | undefined; // in the current run
-  const table: KeyedTable = {
+  let omissions: Omissions | undefined; // likewise
+  const table: WrittenTable = {
     name: options,
     key: columns.filter(({ name }) => key.includes(name)),
     canUndo: (tx) => (isTransactional ??= driver !== "mysql" || engineReachOf(tx, options) === "none"),
+    omissions: (tx) => (omissions ??= omissionsOf(tx, options, columns, mode === "update")),
   };
   const writer: Writer = {
     kind: "table",
@@ -179,15 +218,16 @@ export function toTable(options: TableOptions): Writer {
     table: options.table,
     write: deferrable(replaces ? replacingWriter(options, table) : rowWriter(options, table)),
     rejection: (error) => rejection(driver, error),
+    show: (result) => (replaces ? result : withoutOmitted(options, result)),
   };
   if (driver === "postgres") writer.checkPreview = checkNoNul;
   if (driver === "mysql") writer.engineReach = (run) => engineReach(options, run);
   writer.prepare = ({ ctx }) => {
-    isTransactional = undefined;
+    isTransactional = omissions = undefined;
     if (options.create === true) ctx.conn.sql(connection).exec(new Statements(options, columns, key).create(!replaces));
     requireAssumedTypes(options);
   };
-  if (mode !== "update" && !replaces) writer.isOneStatement = (rows) => !hasEmpty(rows, columns.filter(({ retain }) => retain === true));
+  if (mode !== "update" && !replaces) writer.isOneStatement = (rows) => omittedIn(rows, omissibleOf(options)).length === 0;
   if (mode === "mirror" && options.mirror) writer.mirroring = mirroringOf(options, options.mirror);
   if (mode !== "insert") {
     writer.keyFields = replaces ? ["key"] : key;

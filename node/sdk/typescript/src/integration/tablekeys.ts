@@ -113,9 +113,9 @@ function needsConfirmation(table: KeyedTable, { expected }: Plan): boolean {
 }
 
 /** Returns a write in which keys that the database finds equal stay in order. The plan of one result must expect nothing. */
-export function inKeyOrder(table: KeyedTable, planOf: (results: Data[]) => Plan): Write {
+export function inKeyOrder(table: KeyedTable, planOf: (results: Data[], tx: Tx) => Plan): Write {
   const write: Write = (tx, results) => {
-    const plan = planOf(results);
+    const plan = planOf(results, tx);
     if (!needsConfirmation(table, plan)) {
       plan.write(tx);
       return;

@@ -79,7 +79,7 @@ func randomFormula(r *rand.Rand, depth int) string {
 	leaves := []string{`r.a`, `r["b"]`, `r.a.x`, `r.absent`, `r`, `limit`, `"7"`, `"\xE4"`, `""`, `void 0`}
 	forms := []string{
 		`asText(#)`, `asNumber(#)`, `isEqual(#, #)`, `fn.add(#, #)`, `fn.first(#, #)`, `asText(#, #)`, `asText(#).length`,
-		`!(#)`, `(# && # || #)`, `(# ? # : #)`, `[#, #]`, `({ a: #, "1": #, a: # })`, `({ a: #, b: # })`,
+		`!(#)`, `(# && # || #)`, `(# ? # : #)`, `(# ?? #)`, `(# ?? null)`, `[#, #]`, `({ a: #, "1": #, a: # })`, `({ a: #, b: # })`,
 	}
 	if depth == 0 || r.IntN(4) == 0 {
 		return leaves[r.IntN(len(leaves))]

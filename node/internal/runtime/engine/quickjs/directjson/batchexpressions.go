@@ -23,6 +23,10 @@ type operand struct {
 	isText bool
 }
 
+func (o operand) isNullish() bool {
+	return !o.isText && (o.value.Ftag == lib.EJS_TAG_UNDEFINED || o.value.Ftag == lib.EJS_TAG_NULL)
+}
+
 // inVM returns an operand as a value that the batch owns.
 func (b *batch) inVM(o operand) (value, bool) {
 	if !o.isText {
@@ -54,6 +58,8 @@ func (b *batch) compile(n formula.Node) expression {
 	switch n.Kind {
 	case formula.Undefined:
 		return fixed(undefined())
+	case formula.Null:
+		return fixed(tagged(lib.EJS_TAG_NULL, 0))
 	case formula.Text:
 		return fixed(b.constant(b.newString(n.Name)))
 	case formula.Variable:
@@ -116,7 +122,7 @@ func (b *batch) decision(kind formula.Kind, parts []expression) expression {
 		switch {
 		case kind == formula.Not:
 			return operand{value: boolean(!isTrue)}, true
-		case kind == formula.And && !isTrue, kind == formula.Or && isTrue:
+		case kind == formula.Coalesce && !first.isNullish(), kind == formula.And && !isTrue, kind == formula.Or && isTrue:
 			return first, true
 		case kind == formula.If && !isTrue:
 			return parts[2]()

@@ -11,18 +11,20 @@ type Kind uint8
 // The kinds, with the meaning of their parts.
 const (
 	Undefined Kind = iota
-	Text           // the string Name
-	Record         // the function's parameter
-	Variable       // Name, from outside the function
-	Member         // the property Name of the only part
-	Call           // the first part, called with the others
-	Not            // of the only part
-	And            // of two parts, as in JavaScript
-	Or             // of two parts, as in JavaScript
-	If             // a condition, and the values if it is true and false
-	Sequence       // the second part, after the first has been evaluated
-	List           // of the parts
-	Object         // of the parts, under Keys
+	Null
+	Text     // the string Name
+	Record   // the function's parameter
+	Variable // Name, from outside the function
+	Member   // the property Name of the only part
+	Call     // the first part, called with the others
+	Not      // of the only part
+	And      // of two parts, as in JavaScript
+	Or       // of two parts, as in JavaScript
+	Coalesce // of two parts, as ?? in JavaScript
+	If       // a condition, and the values if it is true and false
+	Sequence // the second part, after the first has been evaluated
+	List     // of the parts
+	Object   // of the parts, under Keys
 )
 
 // Node is an expression.

@@ -102,7 +102,7 @@ func (p *parser) expression() Node {
 	defer func(depth int) { p.depth = depth }(p.depth)
 	p.descend()
 	conjunction := func() Node { return p.chain(And, "&&", p.unary) }
-	result := p.chain(Or, "||", conjunction)
+	result := p.chain(Coalesce, "??", func() Node { return p.chain(Or, "||", conjunction) })
 	if !p.accept("? ") {
 		return result
 	}
@@ -163,6 +163,9 @@ func (p *parser) primary() Node {
 		return Node{Kind: Text, Name: p.text()}
 	}
 	name := p.name()
+	if name == "null" {
+		return Node{Kind: Null}
+	}
 	if name == p.parameter {
 		return Node{Kind: Record}
 	}

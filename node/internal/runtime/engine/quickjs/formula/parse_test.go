@@ -24,7 +24,7 @@ func TestParse(t *testing.T) {
 
 func TestParseDeclinesOtherCode(t *testing.T) {
 	for _, body := range []string{
-		`r.a + r.b`, `r.a === "x"`, `r.a = f`, `r?.a`, `r.a ?? f`, `r.a != f`, `r.a ||= f`, `r[f]`, `r[0]`, `1`, `'a'`, "`a`", `"\0"`, `"\ud83d"`,
+		`r.a + r.b`, `r.a === "x"`, `r.a = f`, `r?.a`, `r.a ??= f`, `r.a != f`, `r.a ||= f`, `r[f]`, `r[0]`, `1`, `'a'`, "`a`", `"\0"`, `"\ud83d"`,
 		`({ ...r })`, `({ __proto__: r })`, `({ r })`, `({ 1: r })`, `[r, , r]`, `f(...r)`, `(f(r), r)`, `f((x) => x)`, `new F(r)`, `typeof r`,
 		`void 0.5`, `{ f(r); }`, "{ return \n r; }", `{ r.a; return r; }`, `{ const a = r; return a; }`, `{ if (f) f(r); return r; }`, `"`, `"\`, ``,
 		strings.Repeat("(", maxDepth) + "r" + strings.Repeat(")", maxDepth), "r" + strings.Repeat(".a", maxDepth), strings.Repeat("!", maxSource/2) + "r",

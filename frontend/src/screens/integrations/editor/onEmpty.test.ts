@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest'
+import type { IntegrationTarget } from '../../../api/types'
+import { emptyChoices, offersOnEmpty } from './onEmpty'
+
+it.each([
+  [{ http: {} }, { to: 'json.price' }, ['omit', 'null', 'text']],
+  [{ http: {} }, { to: 'query.price' }, ['omit', 'text']],
+  [{ http: {} }, { to: 'json.price', required: true }, []],
+  [{ file: { format: 'xml' } }, { to: 'price' }, ['omit', 'null', 'text']],
+  [{ file: { format: 'csv' } }, { to: 'price' }, []],
+  [{ sql: {} }, { to: 'price' }, []],
+])('in %o, the field %o offers %o for empty text', (given, field, choices) => {
+  const target = given as IntegrationTarget
+  expect(offersOnEmpty(target, field) ? emptyChoices(target, field) : []).toEqual(choices)
+})

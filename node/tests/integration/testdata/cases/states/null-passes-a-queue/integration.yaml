@@ -1,0 +1,15 @@
+version: 1
+name: states
+source:
+  channel: {transport: file, connection: inbox}
+  format: jsonl
+  fields: [id, {path: a, optional: true}, {path: b, optional: true}]
+targets:
+  - name: shop
+    connection: api
+    http: {method: PATCH, path: /items}
+    queue: true
+    fields:
+      - {to: json.id, value: id}
+      - {to: json.a, value: a}
+      - {to: json.b, value: b}
