@@ -5558,6 +5558,8 @@ export interface IntegrationSource {
   record_length?: number;
   /** a file with fewer fails */
   min_records?: number;
+  /** of the names in a zip archive that are not in Unicode */
+  entry_charset?: string;
   fields?: IntegrationSourceField[];
 }
 
@@ -5588,7 +5590,7 @@ export interface IntegrationRequest {
   /** path of the list in the response */
   records?: string;
   paging?: IntegrationPaging;
-  /** a source's last response may announce further records */
+  /** the last response may announce further records, or report an error in addition to its records */
   allow_partial?: boolean;
 }
 
@@ -5762,6 +5764,8 @@ export interface IntegrationHTTP {
 /** SOAP calls an operation once per result. */
 export interface IntegrationSOAP {
   operation: string;
+  /** as in [HTTP]; a fault always fails */
+  error_response?: string;
 }
 
 /** Output is a file or an attachment. */
