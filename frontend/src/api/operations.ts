@@ -420,7 +420,7 @@ export const decideJoin = /* @__PURE__ */ operation<{
   body: DecideJoin
 }, void>('POST', '/join-requests/{id}')
 
-/** Retain the rows that a stopped run would remove from a mirrored table, and discard its input. */
+/** Retain the rows that a stopped run would remove from a mirrored table, and discard its input. With the ID of a withheld removal, dismiss that item. */
 export const declineRemoval = /* @__PURE__ */ operation<{
   name: string
   body: IntegrationRemovalDecision

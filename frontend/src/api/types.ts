@@ -6332,10 +6332,23 @@ export interface IntegrationRemoval {
 
 /** NotRemoved explains why a run has written its records to a mirrored table, but has not removed absent rows. */
 export interface IntegrationNotRemoved {
-  /** empty, unreadable_key, outdated, correction, sample or direct; later releases add others */
+  /** empty, unreadable_key, unmatched_key, outdated, correction, sample or direct; later releases add others */
   reason: string;
-  /** unreadable_key: of the first such record, if it is known */
+  /** unreadable_key and unmatched_key: of the first such record, if it is known */
   line?: number;
+  /** only for unmatched_key */
+  table?: string;
+}
+
+/** WithheldRemoval reports that a mirrored table may have rows that its source lacks. The next removal ends it. */
+export interface IntegrationWithheldRemoval {
+  /** pass it to declineRemoval to dismiss the item */
+  id: string;
+  why: IntegrationNotRemoved;
+  /** of the latest run with this reason */
+  file?: string;
+  /** of the first run with this reason */
+  at: string;
 }
 
 /** RemovalDecision names the question that is decided. */
@@ -6904,7 +6917,7 @@ export interface TodoGap {
 export interface TodoItem {
   /** the same in every list that has the item */
   id: string;
-  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, setting, paused or join_request; later releases add others */
+  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, not_removed, setting, paused or join_request; later releases add others */
   kind: string;
   /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
   subject: string;
@@ -6957,6 +6970,8 @@ export interface TodoItem {
   setting?: TodoSetting;
   /** only for removal, whose count is the number of absent rows */
   removal?: IntegrationRemoval;
+  /** only for not_removed */
+  withheld?: IntegrationWithheldRemoval;
 }
 
 /** TodoSetting is a field of the definition that is the item's subject. */

@@ -119,6 +119,8 @@ func describeItem(item todo.TodoItem) string {
 		return screen.Plural(item.Count, "job run") + " with an unknown outcome"
 	case todo.KindRemoval:
 		return "removal of " + screen.Plural(item.Count, "row")
+	case todo.KindNotRemoved:
+		return "its mirror has removed no rows"
 	case todo.KindSetting:
 		if s := item.Setting; s != nil && s.Integrations != nil {
 			return "the upgrade of " + screen.Plural(len(s.Integrations), "integration")

@@ -32,3 +32,15 @@ func removalChoices(item todo.TodoItem, withContent bool) []choice {
 		decline,
 	}
 }
+
+func withheldChoices(item todo.TodoItem) []choice {
+	w := item.Withheld
+	place := cmp.Or(w.File, "the latest input")
+	if w.Why.Line > 0 {
+		place += fmt.Sprintf(", line %d", w.Why.Line)
+	}
+	return []choice{
+		choose(place + ": " + w.Why.String()),
+		choose("the next complete input ends this item; to dismiss it now:", suggest("integrations decline", item.Subject, w.ID)),
+	}
+}

@@ -43,7 +43,7 @@ the rows. It fails if a later run has ended the question.`,
 func newIntegrationDecline(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "decline NAME ID", Short: "Retain the rows that a stopped run would remove from a mirrored table",
-		Long:    "Ends a question in \"signalbox todo\", and discards the run's input. The rows that\nthe run has added or updated remain until the next complete input.",
+		Long:    "Ends a question in \"signalbox todo\", and discards the run's input. The rows that\nthe run has added or updated remain until the next complete input.\nWith the ID of a withheld removal, it dismisses that item.",
 		Example: "  signalbox integrations decline stock 5f3a9c21",
 		Args:    command.Args(2, 2, "NAME ID"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {

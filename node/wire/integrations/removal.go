@@ -35,6 +35,7 @@ type Removal struct {
 const (
 	NotRemovedEmpty      = "empty"          // the input, or an entry of its archive, has no records
 	NotRemovedUnreadable = "unreadable_key" // the key of a rejected record is unknown
+	NotRemovedUnmatched  = "unmatched_key"  // the table has no row with the key of a written record
 	NotRemovedOutdated   = "outdated"       // a newer input has written the table
 	NotRemovedCorrection = "correction"     // the input was edited after a failure
 	NotRemovedSample     = "sample"         // the input is the integration's sample
@@ -43,8 +44,17 @@ const (
 
 // NotRemoved explains why a run has written its records to a mirrored table, but has not removed absent rows.
 type NotRemoved struct {
-	Reason string `json:"reason" jsonschema:"empty, unreadable_key, outdated, correction, sample or direct; later releases add others"`
-	Line   int    `json:"line,omitempty" jsonschema:"unreadable_key: of the first such record, if it is known"`
+	Reason string `json:"reason" jsonschema:"empty, unreadable_key, unmatched_key, outdated, correction, sample or direct; later releases add others"`
+	Line   int    `json:"line,omitempty" jsonschema:"unreadable_key and unmatched_key: of the first such record, if it is known"`
+	Table  string `json:"table,omitempty" jsonschema:"only for unmatched_key"`
+}
+
+// WithheldRemoval reports that a mirrored table may have rows that its source lacks. The next removal ends it.
+type WithheldRemoval struct {
+	ID   string     `json:"id" jsonschema:"pass it to declineRemoval to dismiss the item"`
+	Why  NotRemoved `json:"why"`
+	File string     `json:"file,omitempty" jsonschema:"of the latest run with this reason"`
+	At   time.Time  `json:"at" jsonschema:"of the first run with this reason"`
 }
 
 // String returns the reason and the next step in English.
@@ -54,6 +64,9 @@ func (n NotRemoved) String() string {
 		return "the input has no records, or a file in its archive has none; check the system that sends it"
 	case NotRemovedUnreadable:
 		return "the key of a rejected record is unreadable; correct it in the source, and deliver the complete input again"
+	case NotRemovedUnmatched:
+		return "the table " + n.Table + " has no row with the key of a record, so that row may look absent; " +
+			"if a trigger or the column's type changes keys, map the key as it is stored; if the row was deleted, deliver the input again"
 	case NotRemovedOutdated:
 		return "a newer input has written the table; deliver a current input to make the table equal to it"
 	case NotRemovedCorrection:
@@ -96,5 +109,5 @@ var DeclineRemoval = wire.Op[wire.NameAndBody[RemovalDecision], wire.None]{
 	Role:    odb.Operator,
 	Effect:  wire.Destructive,
 	Timeout: 2 * time.Minute,
-	Summary: "Retain the rows that a stopped run would remove from a mirrored table, and discard its input.",
+	Summary: "Retain the rows that a stopped run would remove from a mirrored table, and discard its input. With the ID of a withheld removal, dismiss that item.",
 }

@@ -71,6 +71,24 @@ it.each([
   expect(start).toHaveBeenCalledWith({ type: 'removal', cluster, integration: 'stock', removal, verb: 'confirm' })
 })
 
+it('a withheld removal shows why, and is dismissed by its ID', async () => {
+  const fetch = vi.fn((_url: string, _init?: RequestInit) => Promise.resolve(Response.json({ items: [] })))
+  vi.stubGlobal('fetch', fetch)
+  const box = document.createElement('div')
+  const root = createRoot(box)
+  onTestFinished(() => {
+    act(() => root.unmount())
+    vi.unstubAllGlobals()
+  })
+  const withheld = { id: 'w1', why: { reason: 'unmatched_key', table: 'articles', line: 3 }, file: 'a.csv', at: new Date().toISOString() }
+  const item: TodoItem = { id: 'w', kind: 'not_removed', action: 'review', role: 'operator', subject: 'stock', count: 1, withheld }
+  const card = <ItemCard cluster={cluster} current item={item} start={vi.fn()} />
+  await act(async () => root.render(<QueryClientProvider client={new QueryClient()}><MantineProvider env="test">{card}</MantineProvider></QueryClientProvider>))
+  expect(box.textContent).toMatch(/stock has removed no rows.*a\.csv: The table articles has no row with the key.*See line 3/)
+  await act(async () => [...box.querySelectorAll('button')].find((one) => one.textContent === 'Dismiss')?.click())
+  await eventually(() => expect(fetch.mock.calls.find(([url]) => url.endsWith('/stock/removal/decline'))?.[1]?.body).toBe('{"id":"w1"}'))
+})
+
 it('a job run is decided by its ID and attempt', async () => {
   vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ items: [] })))
   const box = document.createElement('div')

@@ -1,15 +1,19 @@
 // What a run did besides writing, skipping and rejecting records.
 import type { ReactNode } from 'react'
-import type { IntegrationRun } from '../../api/types'
-import { optionalText, t } from '../../text'
+import type { IntegrationNotRemoved, IntegrationRun } from '../../api/types'
+import { type Key, optionalText, t } from '../../text'
+
+/** The reason and the next step. It is empty for a reason of a later release. */
+export function whyNotRemoved({ reason, line, table = '' }: IntegrationNotRemoved): string {
+  const key = `integrations.notRemoved.${reason}`
+  return [optionalText(key) && t(key as Key, { table }), line && t('integrations.notRemoved.line', { line: String(line) })].filter(Boolean).join(' ')
+}
 
 export function RunNotes({ run: { counts: { removed = 0, repeated = 0 }, not_removed: withheld } }: { run: IntegrationRun }): ReactNode {
-  const reason = withheld && optionalText(`integrations.notRemoved.${withheld.reason}`)
-  const notRemoved = [t('integrations.notRemoved'), reason, withheld?.line && t('integrations.notRemoved.line', { line: String(withheld.line) })]
   return (
     <>
       {removed > 0 && <div className="small">{t('integrations.removedRows', { n: removed })}</div>}
-      {withheld && <div className="small warn-text">{notRemoved.filter(Boolean).join(' ')}</div>}
+      {withheld && <div className="small warn-text">{t('integrations.notRemoved')} {whyNotRemoved(withheld)}</div>}
       {repeated > 0 && <div className="small warn-text">{t('integrations.repeated', { n: repeated })}</div>}
     </>
   )

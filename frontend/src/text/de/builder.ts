@@ -179,7 +179,7 @@ export const builder = {
   'builder.match': 'Aktualisieren und nach Namen zuordnen',
   'builder.maxLength': 'Maximale Länge',
   'builder.maxRemoved': 'Nachfragen beim Entfernen von mehr als (%)',
-  'builder.maxRemoved.help': 'Der Zeilen der Tabelle. Der Lauf hält dann an und fragt unter „Aufgaben“ nach. Mit 100 wird jede Anzahl entfernt.',
+  'builder.maxRemoved.help': 'Beim Spiegeln werden die Zeilen entfernt, die in der Eingabe fehlen, auch die von anderen geschriebenen. Über diesem Anteil der Tabelle hält der Lauf an und fragt unter „Aufgaben“ nach. Ohne Angabe fragt er über 50 % nach, bei mehr als 10 Zeilen schon über 10 %. Mit 100 fragt er nie.',
   'builder.mediaType': 'Medientyp',
   'builder.message': 'Nachricht',
   'builder.message.help': 'Diejenigen der letzten 1.000 Nachrichten, deren Eingabe gespeichert ist.',

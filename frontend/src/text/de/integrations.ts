@@ -69,6 +69,7 @@ export const integrations = {
   'integrations.notRemoved.line': 'Siehe Zeile {line}.',
   'integrations.notRemoved.outdated': 'Eine neuere Eingabe hat die Tabelle geschrieben. Liefern Sie eine aktuelle Eingabe, damit die Tabelle ihr entspricht.',
   'integrations.notRemoved.sample': 'Die Eingabe ist das Beispiel. Die nächste vollständige Eingabe entfernt sie.',
+  'integrations.notRemoved.unmatched_key': 'Die Tabelle {table} hat keine Zeile mit dem Schlüssel eines Datensatzes, sodass dessen Zeile als fehlend gelten könnte. Wenn ein Trigger oder der Spaltentyp Schlüssel verändert, ordnen Sie den Schlüssel so zu, wie er gespeichert wird. Wenn die Zeile gelöscht wurde, liefern Sie die Eingabe erneut.',
   'integrations.notRemoved.unreadable_key': 'Der Schlüssel eines abgelehnten Datensatzes ist nicht lesbar. Korrigieren Sie ihn in der Quelle, und liefern Sie die vollständige Eingabe erneut.',
   'integrations.pause': 'Pausieren',
   'integrations.pause.buffers': 'Hat der Kanal einen Puffer auf dem Datenträger, warten neue Nachrichten darin. Andernfalls trennt er die Verbindung, und Nachrichten, die der Broker nicht für ihn speichert, gehen verloren.',

@@ -43,6 +43,7 @@ export const todo = {
   'todo.help.mapper_code': 'Der frühere Mapper hat diese Integration generiert. Sie kann falsche Werte speichern und zählt keine Datensätze. Klären Sie ihre fehlgeschlagenen Dateien und speichern Sie sie dann im Editor, der zuerst die Unterschiede zeigt.',
   'todo.help.noRerun': 'Sie können nicht erneut starten. Erledigen Sie die Arbeit manuell und schließen Sie dann die Läufe.',
   'todo.help.notDeployed': 'Der Workflow ist nicht mehr bereitgestellt. Wurde er umbenannt, migrieren Sie die Läufe zum neuen Namen. Andernfalls beenden Sie sie.',
+  'todo.help.not_removed': 'Die Datensätze der Eingabe sind geschrieben, aber die Tabelle kann Zeilen enthalten, die in der Quelle fehlen. Die nächste vollständige Eingabe entfernt sie und erledigt diese Aufgabe.',
   'todo.help.orphaned': 'Der Kanal wurde gelöscht. Stellen Sie ihn aus dem Verlauf wieder her und senden Sie erneut, oder verwerfen Sie die Nachrichten.',
   'todo.help.outcome': 'Prüfen Sie im Zielsystem, ob der Vorgang ausgeführt wurde.',
   'todo.help.parked_run.fix': 'Korrigieren Sie den Code des Workflows und migrieren Sie dann die Läufe.',
@@ -141,6 +142,7 @@ export const todo = {
   'todo.title.failed_runs': { one: '{name}: {n} fehlgeschlagener Lauf', other: '{name}: {n} fehlgeschlagene Läufe' },
   'todo.title.job_run': { one: 'Job {name}: {n} Lauf mit unbekanntem Ausgang', other: 'Job {name}: {n} Läufe mit unbekanntem Ausgang' },
   'todo.title.join_request': '{name} möchte dem Cluster beitreten',
+  'todo.title.not_removed': '{name} hat keine Zeilen entfernt',
   'todo.title.other': '{name} braucht eine Entscheidung',
   'todo.title.outcome': { one: '{name}: {n} ungeklärter Vorgang', other: '{name}: {n} ungeklärte Vorgänge' },
   'todo.title.parked_run': { one: '{name}: {n} angehaltener Lauf', other: '{name}: {n} angehaltene Läufe' },
@@ -161,4 +163,5 @@ export const todo = {
   'todo.unknown.stopped': 'Der Cluster ist gestoppt. Starten Sie ihn, um die Aufgaben zu sehen.',
   'todo.unknown.unreachable': 'Der Cluster ist nicht erreichbar, daher sind seine aktuellen Aufgaben unbekannt.',
   'todo.waiting': 'wartet',
+  'todo.withheld.dismiss': 'Ausblenden',
 } satisfies Record<keyof typeof en, Text>

@@ -178,7 +178,7 @@ export const builder = {
   'builder.match': 'Refresh and match by name',
   'builder.maxLength': 'Maximum length',
   'builder.maxRemoved': 'Ask before removing more than (%)',
-  'builder.maxRemoved.help': 'Of the table’s rows. The run then stops and asks in To do. With 100, any number is removed.',
+  'builder.maxRemoved.help': 'A mirror removes the rows that its input lacks, including those that others wrote. Above this share of the table, the run stops and asks in To do. If empty, it asks above 50%, and above 10% if that is more than 10 rows. With 100, it never asks.',
   'builder.mediaType': 'Media type',
   'builder.message': 'Message',
   'builder.message.help': 'Those of the last 1,000 messages whose input is stored.',

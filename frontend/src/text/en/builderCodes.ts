@@ -301,7 +301,6 @@ export const builderCodes = {
   'builder.problem.mirror_incremental': 'The query’s rows are marked, so a later run may read only new ones, and the mirror would remove the others. Choose “Insert or update”.',
   'builder.problem.mirror_lookup': 'Unchanged records do not pass a lookup by query or request, nor the steps after it, so the mirror can retain a row that they would now exclude. Move this step before the step that detects changes, or look up in a table.',
   'builder.problem.mirror_partial': 'A mirror needs a complete input, but the source accepts an incomplete response. Turn that off in the source, or choose “Insert or update”.',
-  'builder.problem.mirror_removes': 'Every complete input removes the rows of {name} that it lacks, including those that others wrote. The preview and “Run with the sample” remove none.',
   'builder.problem.mirror_repeats': 'Records that share a row of {name} never count as unchanged, so every run delivers them to all targets. Choose another write mode for this table, or mirror it in a separate integration.',
   'builder.problem.mirror_response': 'The key and the condition of a mirror cannot depend on a response, because rejected records have none. Use fields of the source.',
   'builder.problem.mirror_shared': 'The mirror would remove the rows that the target {name} writes to the same table. Use one target.',

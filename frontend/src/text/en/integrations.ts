@@ -68,6 +68,7 @@ export const integrations = {
   'integrations.notRemoved.line': 'See line {line}.',
   'integrations.notRemoved.outdated': 'A newer input has written the table. Deliver a current input to make the table equal to it.',
   'integrations.notRemoved.sample': 'The input is the sample. The next complete input removes them.',
+  'integrations.notRemoved.unmatched_key': 'The table {table} has no row with the key of a record, so that row may look absent. If a trigger or the column’s type changes keys, map the key as it is stored. If the row was deleted, deliver the input again.',
   'integrations.notRemoved.unreadable_key': 'The key of a rejected record is unreadable. Correct it in the source, and deliver the complete input again.',
   'integrations.pause': 'Pause',
   'integrations.pause.buffers': 'With a disk buffer, new messages wait in it. Otherwise the channel disconnects, and messages that the broker does not store for it are lost.',

@@ -42,6 +42,7 @@ export const todo = {
   'todo.help.mapper_code': 'The former mapper generated this integration. It can store wrong values, and counts no records. Resolve its failed files, and then save it in the editor, which shows the differences first.',
   'todo.help.noRerun': 'They cannot start again. Complete their work manually, then close them.',
   'todo.help.notDeployed': 'The workflow is no longer deployed. If it was renamed, migrate the runs to its new name. Otherwise, end them.',
+  'todo.help.not_removed': 'The input’s records are written, but the table may have rows that its source lacks. The next complete input removes them, and ends this item.',
   'todo.help.orphaned': 'Their channel was deleted. Restore it from the history and resend, or discard them.',
   'todo.help.outcome': 'Check in the remote system whether it happened.',
   'todo.help.parked_run.fix': 'Fix the workflow’s code, then migrate the runs.',
@@ -140,6 +141,7 @@ export const todo = {
   'todo.title.failed_runs': { one: '{name}: {n} failed run', other: '{name}: {n} failed runs' },
   'todo.title.job_run': { one: 'Job {name}: {n} run with an unknown outcome', other: 'Job {name}: {n} runs with an unknown outcome' },
   'todo.title.join_request': '{name} asks to join the cluster',
+  'todo.title.not_removed': '{name} has removed no rows',
   'todo.title.other': '{name} needs a decision',
   'todo.title.outcome': { one: '{name}: {n} unknown outcome', other: '{name}: {n} unknown outcomes' },
   'todo.title.parked_run': { one: '{name}: {n} parked run', other: '{name}: {n} parked runs' },
@@ -160,4 +162,5 @@ export const todo = {
   'todo.unknown.stopped': 'The cluster is stopped. Start it to see its items.',
   'todo.unknown.unreachable': 'The cluster is unreachable, so its current items are unknown.',
   'todo.waiting': 'waiting',
+  'todo.withheld.dismiss': 'Dismiss',
 } satisfies Record<string, Text>

@@ -123,7 +123,8 @@ func mysqlDialect(mode string, zone *time.Location) dialect {
 // mysqlSurvives is true for errors in the data or in the statement, which roll back only that
 // statement. Others, such as a deadlock, can roll back the whole transaction.
 func mysqlSurvives(f dbFault) bool {
-	return f.constraint != "" || len(f.sqlstate) == 5 && slices.Contains([]string{"21", "22", "23", "42", "45"}, f.sqlstate[:2])
+	isCharsetError := slices.Contains([]int{1267, 1270, 1271, 3854, 3988}, f.number) // they have the general SQLSTATE
+	return isCharsetError || f.constraint != "" || len(f.sqlstate) == 5 && slices.Contains([]string{"21", "22", "23", "42", "45"}, f.sqlstate[:2])
 }
 
 // alignMySQL sends the integers of a parameter as decimals if other rows have decimals there.

@@ -30,7 +30,6 @@ func (g *generator) checkMirror(t *target) {
 			g.fail(at, "mirror_shared", "name", other.Name)
 		}
 	}
-	g.warn(at, "mirror_removes", "name", t.SQL.Table)
 }
 
 // mirrorOptions returns the code with which a mirror finds the keys of records that are not mapped.

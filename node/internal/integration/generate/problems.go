@@ -79,7 +79,6 @@ var messages = map[string]string{
 	"mirror_response":   "the key and the condition of a mirror cannot depend on a response, because rejected records have none; use fields of the source",
 
 	// Warnings.
-	"mirror_removes":     "every complete input removes the rows of {name} that it lacks, including those that others wrote",
 	"mirror_incremental": "the query's rows are marked, so a later run may read only new ones, and mirror would remove the others; use upsert",
 	"mirror_lookup":      "unchanged records do not pass a lookup by query or request, nor the steps after it, so mirror can retain a row that they would now exclude; move this step before the step changed, or look up in a table",
 	"mirror_repeats":     "records that share a row of {name} never count as unchanged, so every run delivers them to all targets; use upsert for this table, or mirror it in a separate integration",

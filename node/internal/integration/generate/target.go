@@ -23,6 +23,8 @@ type target struct {
 	envelope func(s scope, content string) string
 	// combined means that the content is the array of all rows of a record.
 	combined bool
+	// severalResults means that the envelope of combined rows returns an array of results.
+	severalResults bool
 
 	reads    []model.Path // by the whole function
 	values   usage        // of the mapped fields
@@ -137,7 +139,10 @@ func (g *generator) mapFunction(t *target) string {
 			last = append(last, "if (rows.length === 0) return [];")
 		}
 	}
-	if t.combined {
+	switch {
+	case t.severalResults:
+		results = t.envelope(s, "rows")
+	case t.combined:
 		results = "[" + t.envelope(s, "rows") + "]"
 		if t.SQL != nil && t.AllowEmpty {
 			results = g.unlessAbsent(s, t.each.list, results, "[]")

@@ -52,9 +52,7 @@ func (g *generator) tableWriter(t *target, o object) string {
 		}
 	case "replace":
 		g.require(t.at+".each", t.Each)
-		t.combined, t.envelope = true, func(s scope, rows string) string {
-			return object{"key: " + g.structure(s, t, key, 0), rows}.String()
-		}
+		g.replaceByKey(t, key)
 	}
 	g.dependOn("ctx.conn.sql", t.Connection)
 	return g.call("toTable", o.String())

@@ -21,6 +21,7 @@ const confirmWait = time.Minute
 type Removals interface {
 	ConfirmRemoval(ctx context.Context, integration, id string) (integrations.Removal, error)
 	DeclineRemoval(ctx context.Context, integration, id string) (integrations.Removal, error)
+	DismissWithheld(ctx context.Context, integration, id string) (found bool, err error)
 }
 
 // Failures resolves failed messages.
@@ -67,6 +68,14 @@ func (h Handlers) declineRemoval(c *endpoint.Call, in wire.NameAndBody[integrati
 	found, _, err := h.deployedIntegration(c, in.Name)
 	if err != nil {
 		return wire.None{}, err
+	}
+	dismissed, err := h.Removals.DismissWithheld(c.Context(), found.Name, in.Body.ID)
+	if err != nil {
+		return wire.None{}, err
+	}
+	if dismissed {
+		c.Audit("withheld removal dismissed", "integration", found.Name)
+		return wire.None{}, nil
 	}
 	asked, err := h.Removals.DeclineRemoval(c.Context(), found.Name, in.Body.ID)
 	if err != nil {

@@ -49,8 +49,8 @@ type Sources struct {
 
 	CountLetters  func(context.Context) (map[string]int64, error) // by owner
 	EachLetter    func(context.Context, deadletter.Query, func(deadletter.Letter) bool) error
-	ChangedInputs func(context.Context) (map[string]integrations.ChangedInput, error)                // by service
-	Removals      func(context.Context, content.Permission) (map[string]integrations.Removal, error) // by service
+	ChangedInputs func(context.Context) (map[string]integrations.ChangedInput, error)                                                         // by service
+	Removals      func(context.Context, content.Permission) (map[string]integrations.Removal, map[string]integrations.WithheldRemoval, error) // by service
 
 	ClusterPause func() *api.ClusterPause
 	JobStates    func(context.Context) ([]odb.JobState, error)

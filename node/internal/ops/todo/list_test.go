@@ -56,13 +56,15 @@ func emptySources(t *testing.T, err error) Sources {
 		FailureGroups: func(context.Context) api.FailureGroups { return api.FailureGroups{} },
 		CountLetters:  constant(map[string]int64{}, err),
 		ChangedInputs: constant(map[string]integrations.ChangedInput{}, err),
-		Removals:      func(context.Context, content.Permission) (map[string]integrations.Removal, error) { return nil, err },
-		ClusterPause:  func() *api.ClusterPause { return nil },
-		JobStates:     constant([]odb.JobState{}, err),
-		JobRuns:       func(context.Context, odb.RunQuery) ([]odb.Run, error) { return nil, err },
-		Settings:      func(context.Context, *odb.Snapshot) ([]adoption.Setting, error) { return nil, err },
-		Backups:       constant([]api.BackupSchedule{}, err),
-		JoinRequests:  constant([]odb.JoinRequest{}, err),
+		Removals: func(context.Context, content.Permission) (map[string]integrations.Removal, map[string]integrations.WithheldRemoval, error) {
+			return nil, nil, err
+		},
+		ClusterPause: func() *api.ClusterPause { return nil },
+		JobStates:    constant([]odb.JobState{}, err),
+		JobRuns:      func(context.Context, odb.RunQuery) ([]odb.Run, error) { return nil, err },
+		Settings:     func(context.Context, *odb.Snapshot) ([]adoption.Setting, error) { return nil, err },
+		Backups:      constant([]api.BackupSchedule{}, err),
+		JoinRequests: constant([]odb.JoinRequest{}, err),
 	}
 }
 

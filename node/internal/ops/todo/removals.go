@@ -9,9 +9,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// addRemovals adds one item for each integration whose run asks before it removes rows.
+// addRemovals adds one item for each integration whose run asks before it removes rows, or could not remove them.
 func (l *listing) addRemovals(ctx context.Context) error {
-	removals, err := l.Removals(ctx, l.permission)
+	removals, withheld, err := l.Removals(ctx, l.permission)
 	for name, removal := range removals {
 		spec, deployed := odb.Find[*odb.ServiceSpec](l.Snapshot(), "service", name)
 		if !deployed {
@@ -26,6 +26,22 @@ func (l *listing) addRemovals(ctx context.Context) error {
 			Role:    odb.Operator,
 			Service: name,
 			Removal: &removal,
+		}, "")
+	}
+	for name, notice := range withheld {
+		spec, deployed := odb.Find[*odb.ServiceSpec](l.Snapshot(), "service", name)
+		if !deployed {
+			continue
+		}
+		l.add(todowire.TodoItem{
+			Kind:     todowire.KindNotRemoved,
+			Subject:  spec.Package,
+			Count:    1,
+			Since:    notice.At,
+			Action:   todowire.ActionReview,
+			Role:     odb.Operator,
+			Service:  name,
+			Withheld: &notice,
 		}, "")
 	}
 	return err

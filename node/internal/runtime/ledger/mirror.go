@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
-	"slices"
 	"sync"
 	"time"
 
@@ -19,7 +18,6 @@ import (
 const (
 	mirrorTTL     = 15 * time.Second
 	mirrorPoll    = 250 * time.Millisecond
-	maxClockError = time.Minute
 	correctedSize = -1 // no file has it, so every later attempt of the run counts as a correction
 )
 
@@ -33,12 +31,11 @@ type mirrorRun struct {
 
 // mirrorArgs has one of its fields. The SDK's mirrorcall.ts documents them.
 type mirrorArgs struct {
-	Start    bool                     `json:"start"`
-	Write    rowCounts                `json:"write"`
-	Withhold *integrations.NotRemoved `json:"withhold"`
-	End      *textEnd                 `json:"end"`
-	Check    []absentRows             `json:"check"`
-	Removed  bool                     `json:"removed"`
+	Start   bool      `json:"start"`
+	Write   rowCounts `json:"write"`
+	End     *textEnd  `json:"end"`
+	Check   *evidence `json:"check"`
+	Removed bool      `json:"removed"`
 
 	Conflicting []string `json:"conflicting"` // with Removed
 }
@@ -69,18 +66,12 @@ func (l *Ledger) mirror(ctx context.Context, c *service.Call, args json.RawMessa
 		return nil, l.checkEnd(ctx, a, *in.End)
 	case a.mirror == nil:
 		return nil, invalidArgs("integration.mirror: the run has not started to mirror")
-	case in.Withhold != nil:
-		l.withhold(ctx, a, *in.Withhold)
-		return nil, l.updateMirrorOf(ctx, a, func(s *mirrorState) {
-			if s.Latest.Run == a.ID {
-				s.Question = nil
-			}
-		})
 	case in.Check != nil:
-		return nil, l.checkRemoval(ctx, a, in.Check)
+		return l.checkRemoval(ctx, a, *in.Check)
 	case in.Removed:
 		return nil, l.updateMirrorOf(ctx, a, func(s *mirrorState) {
 			s.endQuestion()
+			s.endNotice()
 			s.Baseline = nil
 			s.Ends, s.Conflicting = a.mirror.ends, in.Conflicting
 		})
@@ -131,6 +122,9 @@ func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, 
 	err = l.updateMirrorOf(ctx, a, func(s *mirrorState) {
 		reason, out.Counted = l.whyNoRemoval(a, s, listed.Runs), s.Latest.Run == a.ID
 		out.Overtaken = s.hasOvertaken(a)
+		if reason == integrations.NotRemovedOutdated { // a user has caused the other reasons knowingly
+			l.addNotice(a, s, integrations.NotRemoved{Reason: reason})
+		}
 	})
 	if err != nil {
 		return out, err
@@ -150,35 +144,6 @@ func (l *Ledger) excludeCompleteRuns(ctx context.Context, a *attempt) error {
 	}
 	_, err := l.holdMirror(ctx, a)
 	return err
-}
-
-// whyNoRemoval returns a reason of [integrations.NotRemoved], or "". It assigns a waiting sample to its run.
-func (l *Ledger) whyNoRemoval(a *attempt, s *mirrorState, runs []listedRun) string {
-	if a.file == "" {
-		return ""
-	}
-	isResend := a.call.RepeatID != ""
-	if i := slices.Index(s.Samples, sampleFile{Name: a.file}); i >= 0 && !isResend {
-		s.Samples[i].Run = a.ID
-	}
-	isLatest := s.Latest.Run == a.ID
-	// A clock that was wrong must not stop all later removals.
-	isNewer := s.Latest.Time.After(a.Time) && (isResend || s.Latest.Time.Before(l.cfg.Now().Add(maxClockError)))
-	// Runs from before the table was mirrored are only in the activity.
-	wroteLater := func(r listedRun) bool { return r.ID != a.ID && r.Started.After(a.Started) && r.Counts.Written > 0 }
-	switch e := a.call.Exchange; {
-	case slices.Contains(s.Samples, sampleFile{Name: a.file, Run: a.ID}):
-		return integrations.NotRemovedSample
-	case !isLatest && isNewer, isResend && s.Latest.Run == "" && slices.ContainsFunc(runs, wroteLater):
-		return integrations.NotRemovedOutdated
-	case e != nil && e.Correction != nil, isLatest && s.Latest.Size != a.mirror.size:
-		s.Question = nil
-		if !isLatest { // an older file must not remove what it writes
-			s.Latest = mirrorInput{Run: a.ID, Time: a.Time, Size: correctedSize}
-		}
-		return integrations.NotRemovedCorrection
-	}
-	return ""
 }
 
 // holdMirror acquires the integration's lease, and retains it until the call ends.

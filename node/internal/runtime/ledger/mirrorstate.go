@@ -27,6 +27,11 @@ type mirrorState struct {
 	Question *question    `json:"question,omitempty"` // of the latest run
 	Samples  []sampleFile `json:"samples,omitempty"`
 
+	// Notice says why the last run that should have removed rows did not.
+	Notice *notice `json:"notice,omitempty"`
+	// MayAlterKeys states that a written key has matched no row, since the last removal or dismissed notice.
+	MayAlterKeys bool `json:"may_alter_keys,omitempty"`
+
 	// Repeatable is the question that a job's latest run has ended. If that run asks the same, it uses the same ID,
 	// so that a frequent job can be confirmed.
 	Repeatable *question `json:"repeatable,omitempty"`
@@ -48,6 +53,8 @@ func (s *mirrorState) endQuestion() {
 	s.Question, s.Repeatable = nil, nil
 	s.Latest.Confirmed, s.Latest.ConfirmedDigests = nil, nil
 }
+
+func (s *mirrorState) endNotice() { s.Notice, s.MayAlterKeys = nil, false }
 
 // staleTables returns those of the tables that may differ from what the step changed remembers. Only a complete input
 // whose records agree rules that out, and only until another run writes.
@@ -89,6 +96,11 @@ type question struct {
 	Digest  string `json:"digest,omitempty"` // of the absent keys
 	Service string `json:"service"`
 	Channel string `json:"channel,omitempty"`
+}
+
+type notice struct {
+	integrations.WithheldRemoval
+	Service string `json:"service"`
 }
 
 // sampleFile is a file that was sent as a sample. Run is set once it has arrived.
@@ -140,20 +152,23 @@ func (l *Ledger) NoteSample(ctx context.Context, channel, file string) (undo fun
 	})
 }
 
-// Removals returns the open questions, by service. They have examples only if p grants content.
-func (l *Ledger) Removals(ctx context.Context, p content.Permission) (map[string]integrations.Removal, error) {
-	open := map[string]integrations.Removal{}
+// Removals returns the open questions and the withheld removals, by service. Questions have examples only if p grants content.
+func (l *Ledger) Removals(ctx context.Context, p content.Permission) (map[string]integrations.Removal, map[string]integrations.WithheldRemoval, error) {
+	open, withheld := map[string]integrations.Removal{}, map[string]integrations.WithheldRemoval{}
 	for after := ""; ; {
 		page, err := l.readPage(ctx, record.IntegrationMirror, after, pageSize)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		for _, e := range page {
 			var s mirrorState
 			if err := json.Unmarshal(e.Value, &s); err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 			after = e.Key
+			if s.Notice != nil {
+				withheld[s.Notice.Service] = s.Notice.WithheldRemoval
+			}
 			if q := s.Question; q != nil {
 				if !p.Granted() || !l.mayShowKeys(q.Channel, q.Examples) {
 					q.Examples = nil
@@ -162,7 +177,7 @@ func (l *Ledger) Removals(ctx context.Context, p content.Permission) (map[string
 			}
 		}
 		if len(page) < pageSize {
-			return open, nil
+			return open, withheld, nil
 		}
 	}
 }
@@ -203,6 +218,17 @@ func (l *Ledger) ConfirmRemoval(ctx context.Context, integration, id string) (in
 // DeclineRemoval ends a question, and withdraws the confirmations of its run. Errors are as in [Ledger.ConfirmRemoval].
 func (l *Ledger) DeclineRemoval(ctx context.Context, integration, id string) (integrations.Removal, error) {
 	return l.decide(ctx, integration, id, (*mirrorState).endQuestion)
+}
+
+// DismissWithheld ends the notice of a withheld removal, and reports whether id has named it.
+func (l *Ledger) DismissWithheld(ctx context.Context, integration, id string) (found bool, err error) {
+	err = l.updateMirror(ctx, integration, func(s *mirrorState) error {
+		if found = s.Notice != nil && s.Notice.ID == id; found {
+			s.endNotice()
+		}
+		return nil
+	})
+	return found, err
 }
 
 // discardSuperseded resolves the failed messages whose question a later run has ended. They have delivered all

@@ -15,68 +15,57 @@ import (
 const (
 	maxExamples     = 5
 	maxExampleBytes = 200
-	// confirmedMargin is the percentage by which a removal may exceed a count that an earlier release has confirmed.
-	confirmedMargin = 10
 )
 
-// absentRows are the rows of a mirrored table that a complete input lacks.
-type absentRows struct {
-	ID         string   `json:"id"`
-	Table      string   `json:"table"`
-	Absent     int64    `json:"absent"`
-	MaxRemoved int64    `json:"maxRemoved"` // in percent
-	Examples   []string `json:"examples"`
-	Digest     string   `json:"digest"` // of their keys
-}
-
-// isConfirmed reports whether a user has confirmed the removal of these rows. An earlier release stores only their count.
-func (in mirrorInput) isConfirmed(t absentRows) bool {
-	if confirmed := in.ConfirmedDigests[t.ID]; confirmed != "" {
-		return confirmed == t.Digest
+// checkRemoval reports whether an attempt may remove the rows now, and otherwise stores why not. A question fails the run.
+func (l *Ledger) checkRemoval(ctx context.Context, a *attempt, e evidence) (bool, error) {
+	if a.isWithheld() {
+		return false, nil
 	}
-	return t.Absent*100 <= in.Confirmed[t.ID]*(100+confirmedMargin)
-}
-
-// reasonToAsk returns a reason of [integrations.Removal], or "" if the rows may be removed.
-func (s *mirrorState) reasonToAsk(t absentRows) string {
-	rows, known := s.Baseline[t.ID]
-	if !known {
-		rows = s.Latest.Rows[t.ID]
-	}
-	switch {
-	case s.Latest.isConfirmed(t):
-		return ""
-	case t.MaxRemoved < 100 && t.Absent*100 > rows*t.MaxRemoved:
-		return integrations.RemovalTooMany
-	}
-	return ""
-}
-
-// checkRemoval returns nil if an attempt may remove the rows now. Otherwise it stores a question, and fails the run.
-func (l *Ledger) checkRemoval(ctx context.Context, a *attempt, tables []absentRows) error {
-	var isLatest bool
-	var asked *question
+	var v verdict
+	var asked integrations.Removal
 	err := l.updateMirrorOf(ctx, a, func(s *mirrorState) {
-		isLatest = s.Latest.Run == a.ID
-		for _, t := range tables {
-			if reason := s.reasonToAsk(t); isLatest && reason != "" {
-				asked = l.newQuestion(a, s, t, reason)
-				s.Question = asked
-				return
+		switch v = s.judge(a.ID, e); {
+		case v.withheld != nil:
+			l.addNotice(a, s, *v.withheld)
+			if s.Latest.Run == a.ID {
+				s.Question = nil
 			}
+		case v.ask != nil:
+			s.Question, s.Notice = l.newQuestion(a, s, *v.ask, integrations.RemovalTooMany), nil
+			asked = s.Question.Removal
 		}
 	})
-	if err != nil {
-		return err
-	}
-	if asked != nil {
+	switch {
+	case err != nil:
+		return false, err
+	case v.withheld != nil:
+		l.withhold(ctx, a, *v.withheld)
+		return false, nil
+	case v.ask != nil:
 		a.control.NoteFinal()
-		return service.Errorf(http.StatusConflict, integrations.CodeRemovalUnconfirmed, "%s", describeQuestion(asked.Removal))
+		return false, service.Errorf(http.StatusConflict, integrations.CodeRemovalUnconfirmed, "%s", describeQuestion(asked))
 	}
-	if _, err := l.cfg.Leases.RenewLease(ctx, a.mirror.lease, mirrorTTL); err != nil || !isLatest {
-		return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "another run may have written the mirrored table meanwhile, so no rows were removed; the run will be retried")
+	if _, err := l.cfg.Leases.RenewLease(ctx, a.mirror.lease, mirrorTTL); err != nil || v.overtaken {
+		return false, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "another run may have written the mirrored table meanwhile, so no rows were removed; the run will be retried")
 	}
-	return nil
+	return true, nil
+}
+
+func (a *attempt) isWithheld() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.notRemoved != nil
+}
+
+// addNotice retains the ID and time of a notice with the same reason, so that a frequent job's notice can be dismissed.
+func (l *Ledger) addNotice(a *attempt, s *mirrorState, why integrations.NotRemoved) {
+	added := integrations.WithheldRemoval{ID: digest(odb.NewID())[:8], Why: why, File: a.file, At: l.cfg.Now().UTC()}
+	if earlier := s.Notice; earlier != nil && earlier.Why.Reason == why.Reason {
+		added.ID, added.At = earlier.ID, earlier.At
+	}
+	s.Notice = &notice{WithheldRemoval: added, Service: a.origin.Service}
+	s.MayAlterKeys = s.MayAlterKeys || why.Reason == integrations.NotRemovedUnmatched
 }
 
 func (l *Ledger) newQuestion(a *attempt, s *mirrorState, t absentRows, reason string) *question {

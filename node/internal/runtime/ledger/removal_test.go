@@ -11,8 +11,8 @@ func TestConfirmationOfAnEarlierRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	for absent, asks := range map[int64]bool{10: false, 12: true} {
-		if reason := s.reasonToAsk(absentRows{ID: "t", Absent: absent, MaxRemoved: 50, Digest: "d"}); (reason != "") != asks {
-			t.Errorf("%d rows: got %q; want a question: %t", absent, reason, asks)
+		if got := s.needsConfirmation(absentRows{ID: "t", Absent: absent, Digest: "d"}); got != asks {
+			t.Errorf("%d rows: got a question: %t; want %t", absent, got, asks)
 		}
 	}
 }

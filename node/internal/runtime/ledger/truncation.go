@@ -83,6 +83,7 @@ func (l *Ledger) checkEnd(ctx context.Context, a *attempt, end textEnd) error {
 		isSuspect = !s.Ends.isUsual(end) && (!isLatest || !isConfirmed)
 		if isSuspect && isLatest {
 			s.Question = l.newQuestion(a, s, absentRows{ID: end.contentID(), Table: end.Table}, integrations.RemovalTruncated)
+			s.Notice = nil
 			advice = "confirm or decline it in To do (signalbox todo)"
 		}
 	})

@@ -124,7 +124,7 @@ function TableSettings({ index, target, part, sql }: Props & { sql: IntegrationS
         <Choice at={[...at, 'mode']} label="builder.mode" group="mode" values={['insert', 'upsert', 'update', 'replace', 'mirror']} onChange={choose} />
         {(sql.mode || 'insert') !== 'insert' && <Choices at={[...at, 'key']} label="builder.keyColumns" options={[...columns].map((value) => ({ value, label: value }))} />}
         {asksForEmpty(sql.mode) && <Choice at={[...at, 'on_empty']} label="builder.emptyValue" group="emptyValue" values={['default', 'retain', 'erase']} onChange={(next) => set([...at, 'on_empty'], next === 'default' ? undefined : next)} />}
-        {sql.mode === 'mirror' && <Count at={[...at, 'max_removed']} label="builder.maxRemoved" help="builder.maxRemoved.help" placeholder="50" />}
+        {sql.mode === 'mirror' && <Count at={[...at, 'max_removed']} label="builder.maxRemoved" help="builder.maxRemoved.help" />}
       </div>
     </>
   )

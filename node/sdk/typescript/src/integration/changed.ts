@@ -62,7 +62,7 @@ export class Comparison {
   private readonly metaOf: (item: Item) => Meta;
   private readonly fields: string;
   /** Delivery is complete only when the run is. */
-  private readonly confirmsAtEnd: boolean;
+  private confirmsAtEnd: boolean;
   private readonly marksRows: boolean;
   private readonly mirrors: Mirroring[];
   /** Replaces the node's memory in a preview, a trial or a test. */
@@ -126,6 +126,11 @@ export class Comparison {
     item.unchanged = false;
     item.claims = [];
     this.anyPassedAgain = true;
+  }
+
+  /** Remembers no further record before the run ends. Call it before `settle` if a record of that batch is delivered later. */
+  confirmAtEnd(): void {
+    this.confirmsAtEnd = true;
   }
 
   /** Notes the outcomes of a batch that has passed the targets that do not wait for a file. */

@@ -8,3 +8,4 @@ export { hl7Repetitions } from "./hl7repetitions";
 export { xmlText } from "./xmltext";
 export { byState, combinedState, hl7State, nil, optionalOrNull, stateAt, stepState } from "./states";
 export { everyElement, fromResponse, pendingValue, withoutResponses } from "./responsefields";
+export { rowsByKey } from "./rowsbykey";

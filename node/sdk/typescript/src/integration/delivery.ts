@@ -1,5 +1,7 @@
 // Delivers mapped records to the targets, and skips what earlier attempts have delivered.
 import { hash } from "@signalbox/sdk";
+import type { BlockedRecords } from "./blocked";
+import { type Deferred, deferredOf, resume } from "./deferred";
 import { EarlyMarks } from "./earlymarks";
 import { Incomplete, Invalid } from "./errors";
 import { type Item, type Problem, problemOf } from "./item";
@@ -11,6 +13,7 @@ import type { WriteLog } from "./outdated";
 import type { Plan } from "./plan";
 import { type Progress, resultScope } from "./progress";
 import type { Reopened } from "./reopened";
+import { rejectRerouted } from "./rerouted";
 import { receiptsOf, reconcile, type Resend, type ResendState } from "./resend";
 import { type FileContext, restoreUnmarkedPart, type RunFile, SingleFile, TrackedFile } from "./runfile";
 import { Spool } from "./spool";
@@ -30,12 +33,8 @@ export interface DeliveryOptions {
   writeLog: WriteLog;
   /** Set if the input may contain records that earlier runs have rejected. */
   reopened: Reopened | undefined;
-}
-
-/** Valid items that wait for the next phase, and what `restore` has found for each target of the later phases. */
-interface Deferred {
-  items: Item[];
-  outlets: { index: number; resultIDs: string[] | undefined; offsets: number[]; received: string[] }[];
+  /** Set if the attempt may remove rows from mirrored tables. */
+  blocked: BlockedRecords | undefined;
 }
 
 const none: ReadonlyMap<Outlet, never> = new Map<Outlet, never>();
@@ -43,6 +42,8 @@ const none: ReadonlyMap<Outlet, never> = new Map<Outlet, never>();
 export class Delivery {
   /** Whether repeating a delivery of this attempt would duplicate data. */
   once = false;
+  /** The index of the current phase. */
+  phase = 0;
 
   private readonly run: RunInfo;
   private readonly progress: Progress;
@@ -64,7 +65,6 @@ export class Delivery {
   private readonly late: LateDelivery | undefined;
   /** The batches that wait for each phase after the first. */
   private readonly deferred: Spool<Deferred>[] = [];
-  private phase = 0;
   /** The stages of the phase that the current batch has passed. */
   private passed = 0;
   private stopped = false;
@@ -113,7 +113,7 @@ export class Delivery {
       if (!resend && !perRow) reopenDisplaced(outlet, items, records, this.progress);
     }
     this.options.reopened?.restore(items, this.outlets);
-    if (!resend && this.progress.any) this.rejectRerouted(items);
+    if (!resend && this.progress.any) rejectRerouted(this.outlets, items, this.options.strict);
     if (resend && !items.some((item) => item.problem)) reconcile(this.tracked, items, resend, records, (outlet) => this.late?.prepareResend(outlet, items));
   }
 
@@ -137,7 +137,7 @@ export class Delivery {
    */
   deliver(items: Item[]): number {
     const { stages, files } = this.phases[this.phase]!;
-    for (this.passed = 0; this.passed < stages.length;) {
+    for (this.passed = this.options.blocked?.firstStage ?? 0; this.passed < stages.length;) {
       const stage = stages[this.passed]!;
       const tables = this.tableStages.get(stage[0]!);
       if (tables) this.writeTables(items, tables);
@@ -162,8 +162,7 @@ export class Delivery {
     if (!spool) return items;
     const waits = (item: Item): boolean => item.results !== undefined && !item.problem && !item.listed;
     const later = this.phases.slice(this.phase + 1).flatMap(targetsOf);
-    const outlets = later.map(({ index, resultIDs, offsets, received }) => ({ index, resultIDs, offsets: [...offsets], received: [...received] }));
-    if (items.some(waits)) spool.add({ items: items.filter(waits), outlets });
+    if (items.some(waits)) spool.add(deferredOf(items.filter(waits), later));
     return items.filter((item) => !waits(item));
   }
 
@@ -171,10 +170,8 @@ export class Delivery {
   * finish(evenEmpty: boolean): Iterable<Item[]> {
     for (const [phase, { files }] of this.phases.entries()) {
       this.phase = phase;
-      for (const { items, outlets } of this.deferred[phase - 1]?.drain() ?? []) {
-        for (const { index, resultIDs, offsets, received } of outlets) Object.assign(this.outlets[index]!, { resultIDs, offsets, received: new Set(received) });
-        yield items;
-      }
+      for (const batch of this.deferred[phase - 1]?.drain() ?? []) yield resume(batch, this.outlets);
+      if (this.options.blocked) yield* this.options.blocked.retry();
       for (const outlet of files) {
         if (!this.files.get(outlet)!.finish(evenEmpty)) continue;
         this.once = true;
@@ -186,6 +183,7 @@ export class Delivery {
   /** Yields the batches that a failure has left waiting. */
   * abandoned(): Iterable<Item[]> {
     for (const spool of this.deferred) for (const { items } of spool.drain()) yield items;
+    if (this.options.blocked) yield* this.options.blocked.abandoned();
   }
 
   /** Call it before the query's commit. If its response is lost, the next attempt can read other rows with equal results. */
@@ -220,8 +218,8 @@ export class Delivery {
   /** Maps the targets that have waited for the responses of another. Returns false if a rejection has ended the run. */
   private mapLate(items: Item[], producer: Outlet): boolean {
     this.late!.complete(producer, items, (item, problem) => { this.setProblem(item, problem); });
-    if (!this.options.resend) this.rejectRerouted(items, producer);
-    return !this.options.strict || !items.some((item) => item.problem && !item.listed);
+    if (!this.options.resend) rejectRerouted(this.outlets, items, this.options.strict, producer);
+    return !this.options.strict || !items.some((item) => item.problem && !item.listed && !item.blocked);
   }
 
   private identifyPerRow(outlets: Outlet[]): void {
@@ -240,21 +238,6 @@ export class Delivery {
     return this.run.transaction !== undefined && this.marking.some((table) => !lastStage?.includes(table));
   }
 
-  /** Rejects the records that an earlier attempt has delivered along another route than they would take now. */
-  private rejectRerouted(items: Item[], producer?: Outlet): void {
-    const isMapped = ({ late }: Outlet): boolean => !late || this.outlets.slice(0, (producer?.index ?? -1) + 1).some(({ name }) => name === late.after);
-    const routes = this.outlets.filter(({ conditional, otherwise }) => conditional === true || otherwise === true).filter(isMapped);
-    if (routes.length < 2) return;
-    for (const item of items) {
-      if (item.problem || item.listed || !item.delivered || !item.results) continue;
-      const left = routes.find(({ name, index }) => item.delivered!.includes(name) && item.results![index]!.length === 0);
-      const joined = left && routes.find(({ name, index }) => !item.delivered!.includes(name) && item.results![index]!.length > 0);
-      if (!left || !joined) continue;
-      const advice = this.options.strict ? "restore the conditions, then resend" : "resend it to deliver it there too, or discard it";
-      item.problem = { stage: `targets.${joined.name}`, line: item.line, reason: `it was delivered to ${left.name}, but its route has changed to ${joined.name} since; ${advice}` };
-    }
-  }
-
   private keyOf(id: string): string {
     return hash("sha256", `${this.options.scope} ${id}`).slice(0, 32);
   }
@@ -270,7 +253,7 @@ export class Delivery {
     const received = earlier.filter(({ index, name }) => item.results![index]!.length > 0 && name !== incomplete?.target);
     item.problem = { ...incomplete?.problem, ...problem };
     item.delivered = [...new Set([...(item.delivered ?? []), ...received.map(({ name }) => name)])];
-    this.stopped = this.options.strict;
+    if (!item.blocked) this.stopped = this.options.strict;
   }
 
   private sendRecords(items: Item[], outlet: Outlet): void {
@@ -338,6 +321,7 @@ export class Delivery {
 
   /** Writes the items that the tables accept, in one transaction if possible, and rejects the others. */
   private writeTables(items: Item[], stage: TableStage): void {
+    if (this.stopped) return;
     if (!stage.canUndo(items)) {
       this.writeSingly(items, stage);
       return;
@@ -347,8 +331,9 @@ export class Delivery {
     if (failure === undefined) return;
     if (items.length === 1) {
       this.rejectRows(items[0]!, failure);
-    } else if (this.options.strict) {
+    } else if (this.options.strict && !this.mayWait(failure)) {
       this.rejectRows(...stage.firstRejected(items, failure));
+      this.writeTables(items, stage); // unless the run has stopped, that record only waits
     } else if (!this.settleRows(items, stage, stage.writeAccepted(items, failure))) {
       this.writeTables(items.slice(0, items.length >> 1), stage);
       this.writeTables(items.slice(items.length >> 1), stage);
@@ -378,8 +363,13 @@ export class Delivery {
     }
   }
 
-  private rejectRows(item: Item, { outlet, reason }: Failure): void {
-    this.reject(item, outlet, new Invalid(reason));
+  private mayWait({ isConflict }: Failure): boolean {
+    return isConflict && this.options.blocked?.accepts(this.phase) === true;
+  }
+
+  private rejectRows(item: Item, failure: Failure): void {
+    if (this.mayWait(failure) && !item.leftovers) item.blocked = { stage: this.passed, delivered: item.delivered };
+    this.reject(item, failure.outlet, new Invalid(failure.reason));
   }
 
   private markWritten(items: Item[], stage: TableStage, parts: Part[]): void {

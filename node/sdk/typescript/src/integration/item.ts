@@ -41,6 +41,8 @@ export interface Item {
   collision?: string;
   /** A target whose mail is incomplete. It becomes the problem once the later targets have the record. */
   incomplete?: { target: string; problem: Problem };
+  /** Its problem is a conflict with other rows of a mirrored table, so it will be tried again from that stage. `delivered` is as before. */
+  blocked?: { stage: number; delivered: string[] | undefined };
   /** The number and the records of a group's members. */
   count?: number;
   members?: Data[];

@@ -1,11 +1,11 @@
-import type { Ctx } from "@signalbox/sdk";
+import type { Ctx, ServiceError } from "@signalbox/sdk";
 import { Invalid } from "./errors";
 import { BatchQuery } from "./lookupbatch";
 import { type Find, LookupCache } from "./lookupcache";
 import { columnsOf, type LookupTable, mysqlValue } from "./lookupsql";
 import { type ColumnNotation, LookupNotation } from "./notation";
 import { select } from "./query";
-import { describeValues, invalidValue, rejecting, unsendable } from "./refusal";
+import { describeValues, invalidValue, isUnrepresentable, rejecting, unsendable } from "./refusal";
 import { bodyOf, type GetOptions, readRecords, splitParams } from "./requests";
 import { quoteName, quoteTable } from "./statements";
 import { addField, compute } from "./steps";
@@ -32,11 +32,25 @@ export interface LookupOptions {
 /** An API would ignore an empty filter and return every record. */
 const anyEmpty = (params: Data): boolean => Object.values(params).some((value) => (value ?? "") === "");
 
-const byQuery = (run: RunInfo, connection: string, sql: string): Find => (params) => rejecting(invalidValue, () => recoverably(run, connection, (db) => {
-  const rows: Data[] = [];
-  for (const batch of select(db, sql, params, 2)) if (rows.push(...batch) > 1) break;
-  return rows;
-}));
+/** Every character set has ASCII, so with such values the statement itself mixes collations. */
+const isASCII = (params: Data): boolean => !/[\u0080-\uffff]/.test(JSON.stringify(params));
+
+/** With `onlyCompares`, a parameter that its column cannot represent equals no row. Another query may still have a match. */
+const byQuery = (run: RunInfo, connection: string, sql: string, onlyCompares = false): Find => (params) => {
+  const isCausedByValue = (error: ServiceError): boolean => (isUnrepresentable(error) ? !isASCII(params) : invalidValue(error));
+  return rejecting(isCausedByValue, () => {
+    try {
+      return recoverably(run, connection, (db) => {
+        const rows: Data[] = [];
+        for (const batch of select(db, sql, params, 2)) if (rows.push(...batch) > 1) break;
+        return rows;
+      });
+    } catch (error) {
+      if (onlyCompares && isUnrepresentable(error) && !isASCII(params)) return [];
+      throw error;
+    }
+  });
+};
 
 function inTable(run: RunInfo, table: LookupTable): Find {
   const { connection, driver } = table;
@@ -44,7 +58,7 @@ function inTable(run: RunInfo, table: LookupTable): Find {
   let find: Find | undefined;
   return (params) => {
     if (anyEmpty(params)) return [];
-    find ??= byQuery(run, connection, `${head} WHERE ${Object.keys(params).map((name, i) => `${quoteName(name, driver)} = :c${i}`).join(" AND ")} LIMIT 2`);
+    find ??= byQuery(run, connection, `${head} WHERE ${Object.keys(params).map((name, i) => `${quoteName(name, driver)} = :c${i}`).join(" AND ")} LIMIT 2`, true);
     const values = Object.values(params).map((value, i) => [`c${i}`, driver === "mysql" ? mysqlValue(value) : value]);
     return find(Object.fromEntries(values));
   };

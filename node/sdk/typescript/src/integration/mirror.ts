@@ -1,16 +1,17 @@
 // Removes the rows of mirrored tables that a complete input lacks. The node decides whether a run may do so.
-import { type Ctx, hash, ServiceError, type SqlExecutor } from "@signalbox/sdk";
+import { type Ctx, hash, type SqlExecutor } from "@signalbox/sdk";
 import { type Comparison, remembers } from "./changed";
 import { Invalid } from "./errors";
 import type { Item } from "./item";
 import { entryOf } from "./meta";
-import type { MirrorCall, Started, Withheld } from "./mirrorcall";
+import type { Started, Withheld } from "./mirrorcall";
+import { deleteAbsent, removalFailure, requireRoom, StillBlocked } from "./mirrordelete";
+import { countOf, InputKeys, UnreadableKey } from "./mirrorkeys";
 import { mirrorOperation } from "./node";
-import { select } from "./query";
 import { rewriteRows } from "./rewrite";
 import { conflictingOwners, type RowWrite, type RowWrites } from "./sharedrows";
 import { Spool } from "./spool";
-import type { RemovalStatements } from "./statements";
+import type { RemovalStatements, TableName } from "./statements";
 import { atomically, executorOf, inQueryTransaction } from "./transaction";
 import type { Batch, Data, Integration, Meta, RunInfo, Step, TableWriter, Target, Writer } from "./types";
 import { isComparable, isRewritable, Replay, replayableSteps, type Replayed, withoutEffects } from "./unchanged";
@@ -33,7 +34,11 @@ export interface MirrorOptions {
 export interface Mirroring extends MirrorOptions {
   /** Identifies the table across runs. */
   id: string;
+  name: TableName;
+  key: readonly string[];
   statements: RemovalStatements;
+  /** Reports whether other rows have caused a rejection. */
+  isConflict: (error: unknown) => boolean;
   /** Returns a text that is equal for rows with equal values outside their keys. */
   valuesOf: (row: Data) => string;
 }
@@ -49,8 +54,10 @@ interface Table {
   hasUnmapped?: boolean;
   /** It may differ from what the step `changed` remembers. */
   stale: boolean;
-  /** The keys of the input, as parameters, except those of the unchanged records in `writes`. */
-  present: Spool<Data[]>;
+  /** The keys of the input, except those of the unchanged records in `writes`. */
+  keys: InputKeys;
+  /** The rows of the records that wait for the removal. */
+  blocked: Spool<Data[]>;
   /** Empty without the step `changed`. */
   writes: RowWrites;
   /** The IDs of the mapped records that it has not received. */
@@ -58,14 +65,6 @@ interface Table {
   /** The number of all its keys, including repeated ones. */
   count: number;
 }
-
-const defaultMaxRemoved = 50;
-const maxExamples = 5;
-
-/** The database rejects a key of the input, so its row is unknown. */
-class UnreadableKey extends Error {}
-
-const countOf = (db: SqlExecutor, sql: string): number => Number(db.one(sql)?.n);
 
 /** Returns the number of steps that a rejected record has passed, or -1 if it could not be parsed. */
 function stepsPassed(stage: string): number {
@@ -78,7 +77,8 @@ function addWrites(writes: RowWrite[], item: Item, keys: Data[], rows: Data[]): 
   for (let i = 0; i < keys.length; i++) {
     const write: RowWrite = { key: keys[i], owner: item.changedKey! };
     if (rows.length === keys.length) write.row = rows[i];
-    if (!item.unchanged) write.id = item.id;
+    if (item.unchanged) write.line = item.line;
+    else write.id = item.id;
     writes.push(write);
   }
 }
@@ -98,7 +98,8 @@ function tablesOf(integration: Integration): Table[] {
     const comparable = isComparable(target);
     const rewritable = isRewritable(integration, target);
     // Only the first attempt of a run learns that a table is not stale.
-    return [{ index, target, writer, mirroring: writer.mirroring!, comparable, rewritable, stale: true, present: new Spool(), writes: new Spool(), unwritten: new Set(), count: 0 }];
+    const input = { keys: new InputKeys(writer), blocked: new Spool<Data[]>(), writes: new Spool<RowWrite[]>(), unwritten: new Set<string>(), count: 0 };
+    return [{ index, target, writer, mirroring: writer.mirroring!, comparable, rewritable, stale: true, ...input }];
   });
 }
 
@@ -116,6 +117,9 @@ export class Mirror {
   private counted: boolean;
   private readonly overtaken: boolean;
   private withheld: Withheld | undefined;
+  private removal: "pending" | "done" | "omitted" = "pending";
+  /** The tables that only a rewrite can correct. */
+  private readonly conflicting = new Set<Table>();
   private anyRecord = false;
   /** Whether this attempt does not write some record: it is unchanged, or an earlier attempt has delivered it. */
   private anyOmitted = false;
@@ -175,15 +179,10 @@ export class Mirror {
     }
   }
 
-  /** Notes the outcomes of records that have passed all targets, or were rejected. */
+  /** Notes the outcomes of records that have passed all mirrored tables, or were rejected. */
   settle(items: Item[]): void {
-    for (let i = 0, n = items.length; i < n; i++) {
-      const item = items[i]!;
-      if (item.delivered) this.anyOmitted = true;
-      if (!item.problem && !item.listed) continue;
-      if (!item.results || !item.mirrorKeys) continue;
-      for (const { target, unwritten } of this.tables) if (!item.delivered?.includes(target.name)) unwritten.add(item.id);
-    }
+    this.anyOmitted ||= items.some((item) => item.delivered !== undefined && !item.blocked);
+    if (!this.withheld) for (const table of this.tables) this.settleTable(table, items);
   }
 
   /** An entry without records may have lost them, so its rows must remain. */
@@ -196,28 +195,56 @@ export class Mirror {
     if (!this.counted) this.count();
   }
 
-  /** Removes the absent rows, in one transaction per connection, and returns their number. The input must be complete. */
-  removeAbsent(comparison: Comparison | undefined): number {
+  /**
+   * Removes the absent rows, in one transaction per connection, and returns their number. The whole input must have
+   * passed the tables. With `strict`, it removes nothing unless the blocked records fit afterwards. A second call does nothing.
+   */
+  removeAbsent(comparison: Comparison | undefined, strict: boolean): number {
+    if (this.removal !== "pending") return 0;
     if (!this.anyRecord) this.withheld = { reason: "empty" };
+    this.removal = this.withheld ? "omitted" : "done";
     // Before the removal, because a stale row can refer to an absent one.
     if (!this.withheld) for (const table of this.tables) if (table.stale) this.rewrite(table, comparison);
     let removed = 0;
-    const conflicting = new Set<Table>();
     // Lines are listed after their header, and must be removed before it.
     const tables = [...this.tables].reverse();
     for (const connection of new Set(tables.map(({ writer }) => writer.connection))) {
-      if (!this.withheld) removed += this.removeFrom(tables.filter(({ writer }) => writer.connection === connection), comparison, conflicting);
+      if (this.removal === "done") removed += this.removeFrom(tables.filter(({ writer }) => writer.connection === connection), comparison, strict);
     }
-    for (const table of this.tables) if (conflicting.has(table) && !table.stale) this.rewrite(table, comparison);
-    mirrorOperation(this.withheld ? { withhold: this.withheld } : { removed: true, conflicting: [...conflicting].map(({ mirroring }) => mirroring.id) });
-    this.isComplete = !this.withheld;
+    if (this.withheld) mirrorOperation({ check: { defect: this.withheld } });
     return removed;
+  }
+
+  /** Call it after `removeAbsent`, once all records are delivered. */
+  finish(comparison: Comparison | undefined): void {
+    const conflicting = this.tables.filter((table) => this.conflicting.has(table));
+    for (const table of conflicting) if (!table.stale) this.rewrite(table, comparison);
+    this.isComplete = this.removal === "done";
+    if (this.isComplete) mirrorOperation({ removed: true, conflicting: conflicting.map(({ mirroring }) => mirroring.id) });
+  }
+
+  private settleTable({ index, target: { name, late, otherwise }, keys, blocked, unwritten }: Table, items: Item[]): void {
+    const isPending = this.removal === "pending";
+    const waiting: Data[] = [];
+    for (let i = 0, n = items.length; i < n; i++) {
+      const item = items[i]!;
+      const rows = item.results?.[index];
+      if (!rows) continue;
+      const isWritten = !item.listed && (!item.problem || item.delivered?.includes(name) === true);
+      // The results of a late table may be provisional. `observe` has added its keys as unwritten.
+      if (isPending && !(late && (otherwise === true || !isWritten))) (isWritten ? keys.written : keys.unwritten).add(rows, item.line);
+      if (isWritten && unwritten.size > 0) unwritten.delete(item.id);
+      if (isWritten) continue;
+      if (item.mirrorKeys && !item.delivered?.includes(name)) unwritten.add(item.id);
+      if (item.blocked && (!late || item.problem!.stage === `targets.${name}`)) for (const row of rows) waiting.push(row);
+    }
+    keys.endBatch();
+    if (isPending && waiting.length > 0) blocked.add(waiting);
   }
 
   private observeTable(place: number, items: Item[], replayed: Replayed | undefined): void {
     const table = this.tables[place]!;
     const { index, mirroring, target: { late, otherwise } } = table;
-    const present: Data[] = [];
     const writes: RowWrite[] = [];
     for (let i = 0, n = items.length; i < n; i++) {
       const item = items[i]!;
@@ -229,8 +256,10 @@ export class Mirror {
         table.count += keys.length;
         continue;
       }
-      const own = item.results && !late ? item.results[index]! : this.unmappedKeys(mirroring, item);
-      for (let j = 0; j < own.length; j++) present.push(own[j]);
+      const isMapped = item.results !== undefined && !late;
+      const own = isMapped ? item.results![index]! : this.unmappedKeys(mirroring, item);
+      if (!isMapped) table.keys.unwritten.add(own, item.line);
+      table.count += own.length;
       if (!keys) continue;
       if (item.results && own.length > 0) {
         addWrites(writes, item, keys, table.comparable ? own : []);
@@ -240,9 +269,8 @@ export class Mirror {
         table.count += keys.length - own.length;
       }
     }
-    if (present.length > 0) table.present.add(mirroring.statements.bind(present));
+    table.keys.endBatch();
     if (writes.length > 0) table.writes.add(writes);
-    table.count += present.length;
   }
 
   /** Writes the rows of all records in their order, as an input without the step `changed` would. Other targets get nothing. */
@@ -266,13 +294,14 @@ export class Mirror {
   }
 
   /** Returns the keys of a record that has no final results, and none for one that is excluded. */
-  private unmappedKeys({ keys, selectedKeys = keys, steps = 0 }: Mirroring, item: Item): Data[] {
+  private unmappedKeys({ key, keys, selectedKeys = keys, steps = 0 }: Mirroring, item: Item): Data[] {
     const { metaOf, run: { ctx } } = this;
     const { problem } = item;
     if (item.isTotal || (!problem && !item.unchanged && !item.results)) return [];
     try {
       if (!problem) return selectedKeys(item.record, metaOf(item), ctx);
-      if (stepsPassed(problem.stage) >= steps) return keys(item.record, metaOf(item), ctx);
+      const found = stepsPassed(problem.stage) >= steps ? keys(item.record, metaOf(item), ctx) : undefined;
+      if (found?.every((row) => key.every((name) => (row[name] ?? "") !== ""))) return found;
     } catch (error) {
       if (!(error instanceof Invalid)) throw error;
     }
@@ -298,32 +327,42 @@ export class Mirror {
     return hasRowPerKey ? [] : conflictingOwners(tx, this.run.records, mirroring, writes, comparable);
   }
 
-  /** Adds the tables to `conflicting` that only a rewrite can correct. */
-  private removeFrom(tables: Table[], comparison: Comparison | undefined, conflicting: Set<Table>): number {
+  /** Reports the absent rows of one connection's tables to the node. It returns their numbers if they may be removed. */
+  private check(tx: SqlExecutor, tables: Table[], comparison: Comparison | undefined): number[] | undefined {
+    const found = tables.map(({ keys, writes }) => keys.findAbsent(tx, writes, comparison));
+    for (const [i, table] of tables.entries()) {
+      const owners = comparison ? this.conflictingOwners(tx, table, found[i]!.absent) : [];
+      if (!table.rewritable || table.hasUnmapped) comparison?.forget(owners);
+      if (table.rewritable && owners.length > 0) this.conflicting.add(table);
+    }
+    return mirrorOperation({ check: { tables: found } }) === true ? found.map(({ absent }) => absent) : undefined;
+  }
+
+  private removeFrom(tables: Table[], comparison: Comparison | undefined, strict: boolean): number {
     this.requireCounted();
     let removed = 0;
     let current = tables[0]!;
     try {
       atomically(this.run, current.writer.connection, (tx) => {
-        const check = tables.map((table) => findAbsent(tx, table, comparison));
-        for (const [i, table] of tables.entries()) {
-          const owners = comparison ? this.conflictingOwners(tx, table, check[i]!.absent) : [];
-          if (!table.rewritable || table.hasUnmapped) comparison?.forget(owners);
-          if (table.rewritable && owners.length > 0) conflicting.add(table);
+        const absent = this.check(tx, tables, comparison);
+        if (absent) {
+          comparison?.forgetAbsent();
+          for (const owners of this.excluded.drain()) comparison?.forget(owners);
+        } else {
+          this.removal = "omitted";
         }
-        mirrorOperation({ check });
-        comparison?.forgetAbsent();
-        for (const owners of this.excluded.drain()) comparison?.forget(owners);
         for (const [i, table] of tables.entries()) {
           current = table;
-          if (check[i]!.absent > 0) removed += tx.exec(table.mirroring.statements.removeAbsent).affected;
+          if (absent?.[i]) removed += deleteAbsent(tx, table.mirroring, absent[i]);
           tx.exec(table.mirroring.statements.dropPresent);
         }
+        if (strict && removed > 0) for (const { writer, blocked } of [...tables].reverse()) requireRoom(tx, writer, blocked);
       });
       return removed;
     } catch (error) {
-      if (!(error instanceof UnreadableKey)) throw removalFailure(current.writer, error);
-      this.withheld = { reason: "unreadable_key" };
+      if (error instanceof UnreadableKey) this.withheld = { reason: "unreadable_key" };
+      else if (!(error instanceof StillBlocked)) throw removalFailure(current.writer, error);
+      this.removal = "omitted";
       return 0;
     }
   }
@@ -342,51 +381,4 @@ export function checkEnd({ targets }: Integration, { end, file = "" }: Batch, mi
   }
   if (end === "unterminated") mirror?.requireCounted();
   mirrorOperation({ end: { entry: entryOf(file), terminated: end === "terminated", table: writer.table!, content: mirror?.content ?? "" } });
-}
-
-/** Lists the rows of unchanged records, and returns the owners of those that the table lacks. Listing one twice is harmless. */
-function listSkipped(tx: SqlExecutor, statements: RemovalStatements, writes: RowWrite[]): unknown[][] {
-  if (writes.length === 0) return [];
-  const { affected } = tx.execMany(statements.addPresent, statements.bind(writes.map(({ key }) => key)));
-  if (affected >= writes.length) return [];
-  if (affected === 0) return writes.map(({ owner }) => owner);
-  const middle = writes.length >> 1;
-  return listSkipped(tx, statements, writes.slice(0, middle)).concat(listSkipped(tx, statements, writes.slice(middle)));
-}
-
-/** Lists the table's rows that the input has, and describes the others. An unchanged record without a row is forgotten. */
-function findAbsent(tx: SqlExecutor, { writer, mirroring, present, writes }: Table, comparison: Comparison | undefined): Extract<MirrorCall, { check: unknown }>["check"][number] {
-  const { id, statements, maxRemoved = defaultMaxRemoved } = mirroring;
-  tx.exec(statements.dropPresent);
-  tx.exec(statements.createPresent);
-  try {
-    for (const keys of present.drain()) tx.execMany(statements.addPresent, keys);
-    for (const batch of writes.values()) comparison?.forget(listSkipped(tx, statements, batch.filter((write) => write.id === undefined && !write.unrouted)));
-  } catch (error) {
-    throw writer.rejection(error) === undefined ? error : new UnreadableKey();
-  }
-  for (const sql of statements.indexPresent) tx.exec(sql);
-  const absent = countOf(tx, statements.countAbsent);
-  const described = absent === 0 ? { examples: [], digest: "" } : describeAbsent(tx, statements);
-  return { id, table: writer.table!, absent, maxRemoved, ...described };
-}
-
-/** Returns the first keys of the absent rows, and a digest of all, to which a confirmation is bound. */
-function describeAbsent(tx: SqlExecutor, { listAbsent }: RemovalStatements): { examples: string[]; digest: string } {
-  const textOf = (row: object): string => Object.values(row).map((value) => String(value ?? "NULL")).join(", ");
-  let examples: string[] | undefined;
-  let digest = "";
-  for (const rows of select(tx, listAbsent, {}, 1000)) {
-    examples ??= rows.slice(0, maxExamples).map(textOf);
-    digest = hash("sha256", digest + JSON.stringify(rows));
-  }
-  return { examples: examples ?? [], digest };
-}
-
-/** Explains an error that the rows have caused. */
-function removalFailure(writer: TableWriter, error: unknown): unknown {
-  const reason = writer.rejection(error);
-  if (reason === undefined) return error;
-  const advice = "remove the rows that refer to it and resend the input, or deliver an input that has its key";
-  return new ServiceError("removal_failed", `no row was removed from the table ${writer.table!}, because a foreign key or trigger protects one that the input lacks; ${advice}: ${reason}`, 409);
 }

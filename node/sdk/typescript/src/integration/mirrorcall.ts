@@ -5,6 +5,24 @@ export interface Withheld {
   line?: number;
 }
 
+/** The first key of some kind that matches no row. Its line is 0 if it is unknown. */
+export interface UnmatchedKey {
+  line: number;
+}
+
+/** What the keys of an input show about a table. */
+export interface AbsentRows {
+  id: string;
+  table: string;
+  absent: number;
+  maxRemoved: number | undefined;
+  examples: string[];
+  digest: string;
+  /** Among the records that the table has accepted, now or earlier. */
+  written: UnmatchedKey | undefined;
+  unwritten: UnmatchedKey | undefined;
+}
+
 /** The calls of integration.mirror, in their order. */
 export type MirrorCall =
   /** Waits for other runs. Tests and trials return null. */
@@ -13,9 +31,8 @@ export type MirrorCall =
   | { write: { [id: string]: number } }
   /** Precedes the last records of a text, and throws if it may be truncated. */
   | { end: { entry: string; terminated: boolean; table: string; content: string } }
-  | { withhold: Withheld }
-  /** Throws unless the rows may be removed now. */
-  | { check: { id: string; table: string; absent: number; maxRemoved: number; examples: string[]; digest: string }[] }
+  /** Returns whether the rows of one connection may be removed now, and throws if a user must decide. */
+  | { check: { defect: Withheld } | { tables: AbsentRows[] } }
   /** `conflicting` has the IDs of the tables in which records disagree about a row. */
   | { removed: true; conflicting: string[] };
 

@@ -19,8 +19,17 @@ export function rejecting<T>(refused: (error: ServiceError) => boolean, operatio
 /** Reports whether a connection cannot send the values, or they exceed its size limit. */
 export const unsendable = (error: ServiceError): boolean => error.code === "invalid_arguments" || error.status === 413;
 
+/** MariaDB reports a mix of collations if it cannot convert a parameter, and MySQL a failed conversion. */
+const mysqlCharsetErrors = [1267, 1270, 1271, 3854, 3988];
+
+/** Reports whether a value has a character that the character set of its column or database lacks. */
+export function isUnrepresentable(error: unknown): boolean {
+  const { sqlstate, number } = detailsOf(error);
+  return sqlstate === "22P05" || (sqlstate === "HY000" && mysqlCharsetErrors.includes(number));
+}
+
 /** Reports whether a database cannot convert a value. */
-export const invalidValue = (error: ServiceError): boolean => detailsOf(error).sqlstate?.startsWith("22") === true;
+export const invalidValue = (error: ServiceError): boolean => detailsOf(error).sqlstate?.startsWith("22") === true || isUnrepresentable(error);
 
 /** Runs work for a whole run. It has no record to reject, so Invalid fails the run without a retry. */
 export function failing<T>(work: () => T): T {

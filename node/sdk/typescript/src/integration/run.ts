@@ -2,6 +2,7 @@
 import { type Ctx, ServiceError } from "@signalbox/sdk";
 import { Account, describe, type ItemDetails } from "./account";
 import { Backlog, mayPostpone } from "./backlog";
+import { BlockedRecords } from "./blocked";
 import { conceal, setConfidential } from "./confidential";
 import { Delivery } from "./delivery";
 import { Invalid, ShapeChanged, Unrecoverable } from "./errors";
@@ -66,6 +67,7 @@ class Attempt implements ItemDetails {
   private reopened: Reopened | undefined;
   private repeatedKeys!: RepeatedKeys;
   private mirror: Mirror | undefined;
+  private blocked: BlockedRecords | undefined;
   private rowWriters: RowWriters | undefined;
   private delivery!: Delivery;
   private pipeline!: Pipeline;
@@ -147,8 +149,9 @@ class Attempt implements ItemDetails {
     const pipeline = (this.pipeline = new Pipeline(info, integration));
     const onSent = (item: Item): void => { account.countSent(item); };
     if (this.mayRepeat && !info.consumes) this.reopened = new Reopened(info, integration, this.progress, pipeline.comparison);
-    const { scope, strict, writeLog, reopened } = this;
-    this.delivery = new Delivery(info, integration, this.plan, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, reopened });
+    if (this.mirror) this.blocked = new BlockedRecords(this.plan, this.strict, () => { this.removeAbsent(); });
+    const { scope, strict, writeLog, reopened, blocked } = this;
+    this.delivery = new Delivery(info, integration, this.plan, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, reopened, blocked });
     this.mirror?.open(info, (item) => pipeline.metaOf(item));
     this.repeatedKeys = new RepeatedKeys(info, integration.targets);
     this.rowWriters = RowWriters.of(info, integration, pipeline);
@@ -168,11 +171,16 @@ class Attempt implements ItemDetails {
     account.requireValid();
     this.outdated?.requireNoneHeld();
     if (pipeline.read === 0 && !excluded && integration.onEmpty === "fail") throw new Invalid("the input has no records; check the system that sends it");
-    if (this.plan.files.length > 0) for (const items of this.delivery.finish(integration.onEmpty === "write" && !this.resend)) this.pass(items);
+    if (this.plan.files.length > 0 || blocked) for (const items of this.delivery.finish(integration.onEmpty === "write" && !this.resend)) this.pass(items);
     account.settleCollected("written");
-    if (this.mirror) account.note("removed", this.mirror.removeAbsent(pipeline.comparison));
+    this.removeAbsent();
+    this.mirror?.finish(pipeline.comparison);
     if (this.mirror && pipeline.read > 0) this.writeLog.addMirrors(integration.targets);
     if (info.transaction) this.delivery.prepareCommit();
+  }
+
+  private removeAbsent(): void {
+    if (this.mirror) this.account.note("removed", this.mirror.removeAbsent(this.pipeline.comparison, this.strict));
   }
 
   /** The records before a damaged part of the input are delivered. */
@@ -261,17 +269,28 @@ class Attempt implements ItemDetails {
   /** Delivers a batch to the targets that do not wait for an undelivered file. */
   private pass(items: Item[]): void {
     this.open = items;
-    const passed = this.endsRun(items) ? 0 : this.delivery.deliver(items);
+    let passed = this.endsRun(items) ? 0 : this.delivery.deliver(items);
+    const waiting = this.blocked ? this.setAside(items) : 0;
+    if (waiting > 0) passed = passed === items.length + waiting ? items.length : 0; // a rejection has ended the run
     if (passed === items.length) this.pipeline.comparison?.settle(items);
     this.open = passed === items.length ? [] : items.splice(passed);
     const finished = this.delivery.defer(items);
-    this.account.settle(finished, items.length - finished.length);
+    this.account.settle(finished, items.length - finished.length + waiting);
     this.reopened?.settle(finished);
-    this.mirror?.settle(finished);
     this.writeLog.endBatch(this.account.counts.rejected > 0, finished);
     const invalid = invalidOf(this.open);
     if (invalid[0]) throw new Invalid(describe(this.account.rejectionOf(invalid[0])) + (invalid.length > 1 ? ` (and ${invalid.length - 1} more)` : ""));
     if (this.pipeline.read > 1) this.account.commit();
+  }
+
+  /** Reports a batch to the mirror. It removes the records that wait for the removal from `items`, and returns their number. */
+  private setAside(items: Item[]): number {
+    const blocked = this.blocked!;
+    const { phase } = this.delivery;
+    if (phase <= blocked.phase) this.mirror!.settle(phase === blocked.phase ? items : items.filter((item) => item.problem ?? item.listed));
+    const waiting = phase === blocked.phase ? blocked.take(items) : 0;
+    if (waiting > 0) this.pipeline.comparison?.confirmAtEnd();
+    return waiting;
   }
 
   private fail(error: unknown, input: unknown): void {

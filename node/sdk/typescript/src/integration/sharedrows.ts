@@ -15,6 +15,8 @@ export interface RowWrite {
   row?: Data;
   /** The ID of a record that has passed the step; absent for an unchanged one. */
   id?: string;
+  /** Of an unchanged record. */
+  line?: number;
   /** The record may belong to another target than this `otherwise` table. */
   unrouted?: boolean;
 }

@@ -38,8 +38,10 @@ export const quoteTable = ({ driver, schema = "", table }: TableName): string =>
  * input. The database therefore compares keys as in a write, and a row whose key is NULL is absent.
  */
 export interface RemovalStatements {
-  /** Returns the parameters of the executions of `addPresent` that list the rows. */
-  bind: (rows: readonly Data[]) => Data[];
+  /** Returns the key columns of each row. */
+  keysOf: (rows: readonly Data[]) => Data[];
+  /** Returns the parameters of the executions of `addPresent` that list results of `keysOf`. */
+  bind: (keys: Data[]) => Data[];
   countAll: string;
   dropPresent: string;
   createPresent: string;
@@ -50,7 +52,8 @@ export interface RemovalStatements {
   countAbsent: string;
   /** Returns the keys of all absent rows, sorted. */
   listAbsent: string;
-  removeAbsent: string;
+  /** The condition that selects the absent rows. */
+  isAbsent: string;
 }
 
 /** The column of `storedKeys` with the number of rows. */
@@ -58,6 +61,13 @@ export const rowCountColumn = "signalbox_rows";
 
 /** MySQL needs a round trip for each execution, so one lists this many keys. */
 const keysAtOnce = 100;
+
+/** Returns the named values of each row under other names, with null for an absent one. */
+const project = (rows: readonly Data[], names: string[], as: string[]): Data[] => rows.map((row) => {
+  const values: Data = {};
+  for (let i = 0; i < names.length; i++) values[as[i]!] = row[names[i]!] ?? null;
+  return values;
+});
 
 /** The statements for a set of columns. */
 export class Statements {
@@ -82,13 +92,7 @@ export class Statements {
 
   /** Returns the parameters for each row. */
   bind(rows: readonly Data[]): Data[] {
-    const names = this.#columns.map(({ name }) => name);
-    const parameters = this.#columns.map((column) => this.#parameter(column));
-    return rows.map((row) => {
-      const bound: Data = {};
-      for (let i = 0; i < names.length; i++) bound[parameters[i]!] = row[names[i]!] ?? null;
-      return bound;
-    });
+    return project(rows, this.#columns.map(({ name }) => name), this.#columns.map((column) => this.#parameter(column)));
   }
 
   /** Returns the options that let the node combine the rows of `insert`, `upsert` or `delete` into few statements. */
@@ -97,12 +101,6 @@ export class Statements {
     const { schema = "", table } = this.#tableName;
     const key = statement === "upsert" ? this.#key : [];
     return { table: { schema, name: table, columns: this.#columns.map(({ name }) => name), key: key.map(({ name }) => name) } };
-  }
-
-  create(unique: boolean): string {
-    const parts = this.#columns.map((c) => `${this.#name(c)} ${c.declared ?? "TEXT"}${c.required === true ? " NOT NULL" : ""}`);
-    if (unique && this.#key.length > 0) parts.push(`UNIQUE (${this.#names(this.#key)})`);
-    return `CREATE TABLE IF NOT EXISTS ${this.#table} (${parts.join(", ")})`;
   }
 
   insert(): string {
@@ -163,29 +161,34 @@ export class Statements {
     const driver = this.#driver;
     const name = `signalbox_present_${number}`;
     const present = { postgres: `pg_temp.${name}`, sqlite: `temp.${name}` }[driver] ?? name;
-    const aliases = this.#key.map((_, i) => `signalbox_key_${i}`);
-    const select = `SELECT ${this.#key.map((c, i) => `${this.#name(c)} AS ${aliases[i]!}`).join(", ")} FROM ${this.#table}`;
-    const isListed = this.#key.map((c, i) => `${aliases[i]!} = ${this.#name(c)}`).join(" AND ");
-    const absent = `FROM ${this.#table} WHERE NOT EXISTS (SELECT 1 FROM ${present} WHERE ${isListed})`;
-    const indexed = `(${aliases.join(", ")})`;
+    const isMySQL = driver === "mysql";
+    const stored = this.#key.map((c) => this.#name(c));
+    // MySQL cannot index a whole TEXT column, so checksums follow the key, and have the index.
+    const values = isMySQL ? [...stored, ...stored.map((column) => `CRC32(${column})`)] : stored;
+    const aliases = values.map((_, i) => `signalbox_key_${i}`);
+    const select = `SELECT ${values.map((value, i) => `${value} AS ${aliases[i]!}`).join(", ")} FROM ${this.#table}`;
+    const isAbsent = `NOT EXISTS (SELECT 1 FROM ${present} WHERE ${values.map((value, i) => `${aliases[i]!} = ${value}`).join(" AND ")})`;
+    const indexed = `(${aliases.slice(-stored.length).join(", ")})`;
     const indexes: { [driver: string]: string[] } = {
       postgres: [`CREATE INDEX ON ${present} ${indexed}`, `ANALYZE ${present}`],
       sqlite: [`CREATE INDEX ${present}_index ON ${name} ${indexed}`],
     };
-    // In MySQL, CREATE INDEX and a DROP without TEMPORARY would commit the transaction.
-    const isMySQL = driver === "mysql";
+    // In MySQL, CREATE INDEX and a DROP without TEMPORARY would commit the transaction. sql_require_primary_key applies here too.
+    const definition = isMySQL ? `(signalbox_row bigint AUTO_INCREMENT PRIMARY KEY, INDEX ${indexed})` : "AS";
     const prefixes = isMySQL ? Array.from({ length: keysAtOnce }, (_, i) => `r${i}_`) : [""];
+    const names = this.#key.map((c) => c.name);
     return {
-      bind: (rows) => (isMySQL ? this.#bindKeys(rows, prefixes) : this.bind(rows)),
+      keysOf: (rows) => project(rows, names, names),
+      bind: (keys) => (isMySQL ? this.#bindKeys(keys, prefixes) : this.plainNames ? keys : this.bind(keys)),
       countAll: `SELECT COUNT(*) AS n FROM ${this.#table}`,
       dropPresent: `DROP ${isMySQL ? "TEMPORARY " : ""}TABLE IF EXISTS ${present}`,
-      createPresent: `CREATE TEMPORARY TABLE ${name} ${isMySQL ? `(INDEX ${indexed})` : "AS"} ${select} WHERE 1 = 0`,
-      addPresent: `INSERT INTO ${present} ${select} WHERE ${prefixes.map((prefix) => this.#match(prefix)).join(" OR ")}`,
+      createPresent: `CREATE TEMPORARY TABLE ${name} ${definition} ${select} WHERE 1 = 0`,
+      addPresent: `INSERT INTO ${present} (${aliases.join(", ")}) ${select} WHERE ${prefixes.map((prefix) => this.#match(prefix)).join(" OR ")}`,
       indexPresent: indexes[driver] ?? [],
       find: (row) => [`${select} WHERE ${this.#match()}`, this.bind([row])[0]],
-      countAbsent: `SELECT COUNT(*) AS n ${absent}`,
-      listAbsent: `SELECT ${this.#names(this.#key)} ${absent} ORDER BY ${this.#names(this.#key)}`,
-      removeAbsent: `DELETE ${absent}`,
+      countAbsent: `SELECT COUNT(*) AS n FROM ${this.#table} WHERE ${isAbsent}`,
+      listAbsent: `SELECT ${stored.join(", ")} FROM ${this.#table} WHERE ${isAbsent} ORDER BY ${stored.join(", ")}`,
+      isAbsent,
     };
   }
 

@@ -1,10 +1,11 @@
 import { hash, ServiceError, type SqlExecutor } from "@signalbox/sdk";
 import { deferrable } from "./background";
+import { createTable } from "./createtable";
 import { Invalid } from "./errors";
 import { type Intent, withIntent } from "./intent";
 import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable, isFakeDatabase } from "./node";
-import { checkNoNul, describeValues, detailsOf } from "./refusal";
+import { checkNoNul, describeValues, detailsOf, isUnrepresentable } from "./refusal";
 import { Statements, type TableColumn, type TableName } from "./statements";
 import { noOmissions, type Omissions, omissionsOf } from "./tablecatalog";
 import { engineReachOf } from "./tableengines";
@@ -28,12 +29,13 @@ interface WrittenTable extends KeyedTable {
 
 /** SQLSTATEs of invalid data, constraints, a view's check option, an oversized index entry and a trigger's exception. */
 const dataStates = /^(22|23|44|54000|45000|P0001)/;
-/** MySQL's errors for a truncated value, an incorrect one, and characters that a column lacks. They can have a general SQLSTATE. */
-const mysqlDataErrors = [1265, 1366, 3854, 3988];
+/** MySQL's errors for a truncated value and an incorrect one. They can have a general SQLSTATE. */
+const mysqlDataErrors = [1265, 1366];
 /** The error of the guard in a MySQL upsert. */
 const mysqlSeveralRows = 1242;
 /** SQLITE_TOOBIG, SQLITE_CONSTRAINT and SQLITE_MISMATCH. */
 const sqliteDataErrors = [18, 19, 20];
+const exclusionViolation = "23P01";
 const keysPerQuery = 50;
 /**
  * Fewer rows do not repay reading the catalog. A rejected batch is also bisected below this size, so that a stored row
@@ -45,9 +47,15 @@ function rejection(driver: string, error: unknown): string | undefined {
   if (!ServiceError.is(error, "sql_failed", "invalid_arguments")) return undefined;
   const { constraint, sqlstate = "", number = 0, row } = detailsOf(error);
   if (driver === "mysql" && number === mysqlSeveralRows) return "a row with another key has the same value in a unique column";
-  const byNumber = driver === "sqlite" ? sqliteDataErrors.includes(number & 0xff) : mysqlDataErrors.includes(number);
+  const byNumber = driver === "sqlite" ? sqliteDataErrors.includes(number & 0xff) : mysqlDataErrors.includes(number) || isUnrepresentable(error);
   const byValue = error.code === "invalid_arguments" ? row !== undefined : constraint !== undefined || dataStates.test(sqlstate);
   return byNumber || byValue ? error.message.replace(` (row at index ${row})`, "") : undefined;
+}
+
+/** Reports whether a rejection depends on the other rows of the table, as with a unique key or a foreign key. */
+function isConflict(driver: string, error: unknown): boolean {
+  const { constraint, sqlstate, number } = detailsOf(error);
+  return constraint === "unique" || constraint === "foreign_key" || sqlstate === exclusionViolation || (driver === "mysql" && number === mysqlSeveralRows);
 }
 
 function update(tx: SqlExecutor, options: TableOptions, statements: Statements, rows: Data[], coalesced: readonly TableColumn[]): void {
@@ -170,7 +178,7 @@ function mirroringOf(options: TableOptions, mirror: MirrorOptions): Mirroring {
   const id = hash("sha256", JSON.stringify([connection, schema, table])).slice(0, 16);
   const statements = new Statements(options, columns.filter(({ name }) => key.includes(name)), key).removal(id);
   const others = columns.map(({ name }) => name).filter((name) => !key.includes(name));
-  return { ...mirror, id, statements, valuesOf: (row) => keyText(row, others) };
+  return { ...mirror, id, name: options, key, statements, isConflict: (error) => isConflict(options.driver, error), valuesOf: (row) => keyText(row, others) };
 }
 
 function engineReach(options: TableOptions, run: RunInfo): EngineReach {
@@ -224,7 +232,7 @@ export function toTable(options: TableOptions): Writer {
   if (driver === "mysql") writer.engineReach = (run) => engineReach(options, run);
   writer.prepare = ({ ctx }) => {
     isTransactional = omissions = undefined;
-    if (options.create === true) ctx.conn.sql(connection).exec(new Statements(options, columns, key).create(!replaces));
+    if (options.create === true) ctx.conn.sql(connection).exec(createTable(options));
     requireAssumedTypes(options);
   };
   if (mode !== "update" && !replaces) writer.isOneStatement = (rows) => omittedIn(rows, omissibleOf(options)).length === 0;

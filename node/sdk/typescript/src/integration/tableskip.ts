@@ -44,7 +44,7 @@ export class SkippingWrite {
       const error = new ServiceError(code, message, 500, details);
       const reason = writer.rejection(error);
       if (reason === undefined) throw error;
-      rejected.set(this.items[record]!, { outlet, reason, atCommit: false });
+      rejected.set(this.items[record]!, { outlet, reason, atCommit: false, isConflict: writer.mirroring?.isConflict(error) === true });
     }
     return rejected;
   }

@@ -22,6 +22,8 @@ export interface Failure {
   reason: string;
   /** Only the commit has failed, as with a deferred constraint. */
   atCommit: boolean;
+  /** Other rows of a mirrored table have caused it, and those may yet change or be removed. */
+  isConflict: boolean;
 }
 
 /** The items that a write has omitted. */
@@ -31,7 +33,7 @@ export type Rejected = Map<Item, Failure>;
 function failureOf({ outlet, writer }: Part, error: unknown, atCommit = false): Failure {
   const reason = error instanceof Invalid ? error.message : writer.rejection(error);
   if (reason === undefined) throw error;
-  return { outlet, reason, atCommit };
+  return { outlet, reason, atCommit, isConflict: writer.mirroring?.isConflict(error) === true };
 }
 
 function writeParts(tx: SqlExecutor, parts: Part[]): Failure | undefined {

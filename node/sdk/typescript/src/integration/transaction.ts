@@ -7,7 +7,8 @@ export const inQueryTransaction = (run: RunInfo, connection: string): boolean =>
 export const executorOf = (run: RunInfo, connection: string): SqlExecutor =>
   inQueryTransaction(run, connection) ? run.transaction!.tx : run.ctx.conn.sql(connection);
 
-function withSavepoint<T>(tx: SqlExecutor, work: (tx: SqlExecutor) => T): T {
+/** Undoes work that throws, so that the transaction can continue. */
+export function withSavepoint<T>(tx: SqlExecutor, work: (tx: SqlExecutor) => T): T {
   tx.exec("SAVEPOINT signalbox");
   let result: T;
   try {

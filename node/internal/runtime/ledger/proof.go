@@ -1,0 +1,137 @@
+package ledger
+
+import (
+	"slices"
+	"time"
+
+	"signalbox.internal/node/wire/integrations"
+)
+
+// Without max_removed, a run asks above half of the rows, and above a tenth unless those are only a few.
+const (
+	defaultMaxPercent = 50
+	notablePercent    = 10
+	notableRows       = 10
+)
+
+// confirmedMargin is the percentage by which a removal may exceed a count that an earlier release has confirmed.
+const confirmedMargin = 10
+
+// evidence is what an attempt has found out about its input, and about the mirrored tables of one connection.
+type evidence struct {
+	Defect *integrations.NotRemoved `json:"defect"` // why the input may be incomplete; Tables is then empty
+	Tables []absentRows             `json:"tables"`
+}
+
+// absentRows are the rows of a mirrored table that match no key of the input.
+type absentRows struct {
+	ID         string   `json:"id"`
+	Table      string   `json:"table"`
+	Absent     int64    `json:"absent"`
+	MaxRemoved *int64   `json:"maxRemoved"` // in percent
+	Examples   []string `json:"examples"`
+	Digest     string   `json:"digest"` // of their keys
+
+	// The first keys that match no row, of the records that the table has accepted, and of the others.
+	Written   *unmatchedKey `json:"written"`
+	Unwritten *unmatchedKey `json:"unwritten"`
+}
+
+type unmatchedKey struct {
+	Line int `json:"line"` // 0 if it is unknown
+}
+
+// verdict permits a removal only if it is zero.
+type verdict struct {
+	withheld  *integrations.NotRemoved
+	overtaken bool        // another run has written since this one began to
+	ask       *absentRows // a user must confirm these
+}
+
+// judge decides whether a run may remove rows. That needs a complete input, which is still the latest one, and a row
+// for each written key. A user's confirmation lifts only the limit on their number.
+func (s *mirrorState) judge(run string, e evidence) verdict {
+	if e.Defect != nil {
+		return verdict{withheld: e.Defect}
+	}
+	if s.Latest.Run != run {
+		return verdict{overtaken: true}
+	}
+	for _, t := range e.Tables {
+		if key := s.unmatchedKeyOf(t); key != nil {
+			return verdict{withheld: &integrations.NotRemoved{Reason: integrations.NotRemovedUnmatched, Table: t.Table, Line: key.Line}}
+		}
+	}
+	if i := slices.IndexFunc(e.Tables, s.needsConfirmation); i >= 0 {
+		return verdict{ask: &e.Tables[i]}
+	}
+	return verdict{}
+}
+
+// unmatchedKeyOf returns a key whose row may be among the absent ones, because the table stores it in another form.
+// A rejected record without a row is usually new, so it counts only after such a written key.
+func (s *mirrorState) unmatchedKeyOf(t absentRows) *unmatchedKey {
+	switch {
+	case t.Absent == 0:
+		return nil
+	case t.Written == nil && s.MayAlterKeys:
+		return t.Unwritten
+	}
+	return t.Written
+}
+
+func (s *mirrorState) needsConfirmation(t absentRows) bool {
+	rows, known := s.Baseline[t.ID]
+	if !known {
+		rows = s.Latest.Rows[t.ID]
+	}
+	exceeds := func(percent int64) bool { return percent < 100 && t.Absent*100 > rows*percent }
+	switch {
+	case s.Latest.isConfirmed(t):
+		return false
+	case t.MaxRemoved != nil:
+		return exceeds(*t.MaxRemoved)
+	}
+	return exceeds(defaultMaxPercent) || exceeds(notablePercent) && t.Absent > notableRows
+}
+
+// isConfirmed reports whether a user has confirmed the removal of these rows. An earlier release stores only their count.
+func (in mirrorInput) isConfirmed(t absentRows) bool {
+	if confirmed := in.ConfirmedDigests[t.ID]; confirmed != "" {
+		return confirmed == t.Digest
+	}
+	return t.Absent*100 <= in.Confirmed[t.ID]*(100+confirmedMargin)
+}
+
+// maxClockError is how far another node's clock may be ahead.
+const maxClockError = time.Minute
+
+// whyNoRemoval returns a reason of [integrations.NotRemoved] that is known before the input is read, or "".
+// It assigns a waiting sample to its run.
+func (l *Ledger) whyNoRemoval(a *attempt, s *mirrorState, runs []listedRun) string {
+	if a.file == "" {
+		return ""
+	}
+	isResend := a.call.RepeatID != ""
+	if i := slices.Index(s.Samples, sampleFile{Name: a.file}); i >= 0 && !isResend {
+		s.Samples[i].Run = a.ID
+	}
+	isLatest := s.Latest.Run == a.ID
+	// A clock that was wrong must not stop all later removals.
+	isNewer := s.Latest.Time.After(a.Time) && (isResend || s.Latest.Time.Before(l.cfg.Now().Add(maxClockError)))
+	// Runs from before the table was mirrored are only in the activity.
+	wroteLater := func(r listedRun) bool { return r.ID != a.ID && r.Started.After(a.Started) && r.Counts.Written > 0 }
+	switch e := a.call.Exchange; {
+	case slices.Contains(s.Samples, sampleFile{Name: a.file, Run: a.ID}):
+		return integrations.NotRemovedSample
+	case !isLatest && isNewer, isResend && s.Latest.Run == "" && slices.ContainsFunc(runs, wroteLater):
+		return integrations.NotRemovedOutdated
+	case e != nil && e.Correction != nil, isLatest && s.Latest.Size != a.mirror.size:
+		s.Question = nil
+		if !isLatest { // an older file must not remove what it writes
+			s.Latest = mirrorInput{Run: a.ID, Time: a.Time, Size: correctedSize}
+		}
+		return integrations.NotRemovedCorrection
+	}
+	return ""
+}

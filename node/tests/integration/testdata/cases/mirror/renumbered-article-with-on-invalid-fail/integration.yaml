@@ -1,0 +1,13 @@
+version: 1
+name: articles
+on_invalid: fail
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+targets:
+  - name: articles
+    connection: db
+    sql: {driver: postgres, table: articles, mode: mirror, key: sku}
+    fields:
+      - {to: sku, value: sku}
+      - {to: ean, value: ean}
