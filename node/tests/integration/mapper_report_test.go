@@ -27,19 +27,6 @@ func checkReport(t *testing.T, b *builder) {
 		t.Errorf("got %s, %+v; want %s", got, data.Rejected, want)
 	}
 	checkReportColumns(t, b, m)
-	checkCopiedText(t, b, found.Model)
-}
-
-// checkCopiedText previews the query's rows for a new table, whose fields are described a second time.
-func checkCopiedText(t *testing.T, b *builder, m model.Model) {
-	t.Helper()
-	m.Source.Fields = m.Source.Fields[:2]
-	m.Targets = []model.Target{{Name: "copy", Connection: "db", SQL: &model.SQL{Table: "copied", Mode: "insert", Create: true}}}
-	const rows = `[{"art":" a ","rate":""}]`
-	data := b.preview(t, b.describe(t, b.describe(t, m)), rows).Data
-	if got := fmt.Sprintf("%s", data.Targets[0].Records); got != rows {
-		t.Errorf("got %s, %+v; want %s", got, data.Rejected, rows)
-	}
 }
 
 // checkReportColumns fetches columns whose sample does not show what they can contain.

@@ -30,7 +30,7 @@ const (
 	claiming = "UPDATE orders SET done = 1 WHERE done = 0 RETURNING id, item"
 
 	toFile = "{name: file, connection: out, file: {name: 'NAME.csv', format: csv}, fields: [{to: id, value: id}]}"
-	toMail = "{name: mail, connection: smtp, mail: {to: ada@example.com, subject: Orders, attachment: {name: a.csv, format: csv}}, fields: [{to: id, value: id}]}"
+	toMail = "{name: mail, connection: smtp, mail: {to: ada@example.com, subject: Orders, attachment: {name: a.csv, format: csv, for: program}}, fields: [{to: id, value: id}]}"
 	toAPI  = "{name: api, connection: api, http: {method: POST}, fields: [{to: json.id, value: id}]}"
 	toLog  = "{name: log, connection: db, sql: {driver: DRIVER, table: log, mode: insert, create: true}, fields: [{to: id, value: id, type: integer}]}"
 	toMark = "{name: mark, connection: db, sql: {driver: DRIVER, table: orders, mode: update, key: id}, " +

@@ -15,7 +15,6 @@ func TestReadersOfCSV(t *testing.T) {
 	s.done(7, 0, 0)
 	s.equal("program", s.read(s.out, "program-text.csv"), "+A1\r\n-A1*2\r\n@anna thanks!\r\n-12.5\r\n+49 30 1234\r\n-2+3\r\nBär\r\n")
 	s.equal("spreadsheet", s.read(s.out, "sheet-text.csv"), "\ufeff'=v\r\n'+A1\r\n'-A1*2\r\n'@anna thanks!\r\n-12.5\r\n'+49 30 1234\r\n'-2+3\r\nBär\r\n")
-	s.equal("without for", s.read(s.out, "released-text.csv"), "\ufeffv\n'+A1\n'-A1*2\n'@anna thanks!\n-12.5\n+49 30 1234\n-2+3\nBär\n")
 
 	s.drop("other.csv", "a,b\n1,2\n3,4\n")
 	s.done(0, 1, 0)

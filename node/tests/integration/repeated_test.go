@@ -122,7 +122,7 @@ func resendAfterThreeRuns(s *site, db database) {
 
 func deliverInLaterRun(s *site, db database) {
 	first, second := s.useKeyedAPI("api", nil), s.useKeyedAPI("second", map[string]int{"2": 422})
-	s.deployExport(db, 2, unmarked, "", toFile, toAPI, toSecondAPI, toMark)
+	s.deployExport(db, 2, unmarked, "on_invalid: reject", toFile, toAPI, toSecondAPI, toMark)
 	s.runs(1, 1)
 	s.runs(0, 1)
 	s.runs(0, 1)

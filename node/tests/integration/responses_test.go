@@ -263,7 +263,8 @@ func respondPerElement(s *site, api *accountsAPI) {
 	const each = "each: '$rows[]'\n    when: {field: '$rows[].age', is: not_equal, value: '0'}\n    "
 	s.deployAccounts("order: listed", "order: listed\nsteps: [{group: {by: company}}]",
 		"response: account", each+"response: account", "value: company}", "value: {template: 'of {$rows[].person}'}}",
-		"- name: contact\n    ", "- name: contact\n    "+each, "$account.id", "'$rows[].$account.id'", "value: person", "value: '$rows[].person'")
+		"- name: contact\n    ", "- name: contact\n    "+each, "$account.id", "'$rows[].$account.id'", "value: person", "value: '$rows[].person'",
+		"value: age", "value: '$rows[].age'")
 	s.drop("a.csv", contactHeader+"Acme,Ann,1\nAcme,Bob,0\nAcme,Cy,3\nDyn,Dan,0\n")
 	s.done(0, 1, 3)
 	api.fail("Cy", 0)

@@ -1,6 +1,7 @@
 package editor
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +14,18 @@ func TestNewIntegrationsHaveTheListedOrder(t *testing.T) {
 	for _, starter := range Gallery("new", "UTC", "127.0.0.1:2575").Items {
 		if code := generate.Generate(starter.Model).Files["src/integration.ts"]; !strings.Contains(code, `order: "listed"`) {
 			t.Errorf("%s: got the code\n%s\nwant the listed order", starter.ID, code)
+		}
+	}
+}
+
+// A setting that only makes a new integration safe belongs into the default, which also applies to a handwritten one.
+func TestGalleryHasNoSafetyPresets(t *testing.T) {
+	safety := regexp.MustCompile(`"(on_invalid|for|if_exists|ignore_case|exact|max_removed|on_missing|on_several|on_reject|on_no_ack|` +
+		`lost|overlap|attempts|oldest_first|settle|buffer|wait_throttled|final_ae|confirm_timeout)":`)
+	gallery := Gallery("new", "UTC", "127.0.0.1:2575")
+	for _, starter := range slices.Concat(gallery.Items, gallery.Sources, gallery.Targets) {
+		if found := safety.FindAllString(string(toJSON(starter)), -1); found != nil {
+			t.Errorf("%s: got the settings %v; make their values the defaults instead", starter.ID, found)
 		}
 	}
 }

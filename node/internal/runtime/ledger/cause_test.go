@@ -33,7 +33,7 @@ func TestCausesMatchTheSDK(t *testing.T) {
 		},
 		`code: "-X12" would run as a formula in a spreadsheet`:      {"csvoutput", "${excerpt(formula)} would run as a formula", `formula map[field:code value:"-X12"]`},
 		`email: the records of the group differ ("a" and "b")`:      {"groupheader", "}: the records of the group differ (", "group_differs map[field:email]"},
-		`the key sku = "A " differs from that of an earlier record`: {"repeated", "the key ${describeValues(values)} differs from that of an earlier record", `key_collides map[value:sku = "A "]`},
+		`the key sku = "A " differs from that of an earlier record`: {"repeated", "the key ${key} differs from that of an earlier record", `key_collides map[value:sku = "A "]`},
 		`the key for detecting changes is empty; fill`:              {"changed", `"the key for detecting changes is empty;`, "key_empty map[]"},
 		`the integration remembers the maximum number of keys; run`: {"changed", `"the integration remembers the maximum number of keys;`, "memory_full map[]"},
 		`the row is the total of the rows above it; set`:            {"pipeline", `"the row is the total of the rows above it;`, "totals_row map[]"},

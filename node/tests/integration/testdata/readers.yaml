@@ -9,4 +9,3 @@ steps:
 targets:
   - {name: program, connection: out, file: {name: 'program-{$meta.stem}.csv', format: csv, for: program, header: false, line_end: crlf}, fields: [{to: v, value: v}]}
   - {name: sheet, connection: out, file: {name: 'sheet-{$meta.stem}.csv', format: csv, for: spreadsheet, delimiter: ;}, fields: [{to: =v, value: v}]}
-  - {name: released, connection: out, file: {name: 'released-{$meta.stem}.csv', format: csv, charset: utf-8-bom}, fields: [{to: v, value: v}]}

@@ -7,6 +7,10 @@ runs:
       - {line: 3, reason: would run as a formula}
       - {line: 4, reason: would run as a formula}
     files: {a.csv: "code\n-12.5\n+49 30 1234\n+49 (30) 12-34\n-20% off!\n@anna\n-\n"}
+  - about: The check of a long text needs no memory for each character.
+    input: {name: long.csv, parts: ["code\n+", {text: xxxxxxxxxxxxxxxx, repeat: 131072}, "\n"]}
+    counts: {written: 1}
+    files: {long.csv: ["code\n+", {text: xxxxxxxxxxxxxxxx, repeat: 131072}, "\n"]}
   - integration: program.yaml
     input: {name: b.csv, text: "code\n-X12\n"}
     counts: {written: 1}
