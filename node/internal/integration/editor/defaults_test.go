@@ -37,6 +37,7 @@ func TestGroupedTargets(t *testing.T) {
 		{"file: {format: csv}, each: '$rows[]', fields: [{to: a, value: a}, {to: x, value: b}]", "$rows[] a=a: x=$rows[].b:"},
 		{"file: {format: csv}, each: '$rows[]', fields: [{to: x, value: b}, {to: y, value: '$rows[].b'}]", "$rows[] x=b: y=$rows[].b:"},
 		{"file: {format: csv}, fields: [{to: a, value: a}, {to: 'r[].a', value: '$rows[].a'}, {to: 'r[].b', value: '$rows[].b'}]", "$rows[] a=$rows[].a: b=$rows[].b:"},
+		{"sql: {driver: sqlite, create: true, mode: insert}", " a=a:text"},
 		{"sql: {driver: sqlite, create: true, mode: replace, key: [a]}", "$rows[] a=a:text b=$rows[].b:date"},
 	} {
 		m := parseModel(t, "{source: {format: csv, fields: [a, {path: b, type: date}]}, steps: [{group: {by: [a]}}], targets: [{"+c[0]+"}]}")

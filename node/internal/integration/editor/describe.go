@@ -178,7 +178,8 @@ func isFlat(t *model.Target) bool {
 func (d *describer) derivedFields(t *model.Target, source []model.SourceField, isNew bool) (fields []model.Field) {
 	if isFlat(t) {
 		propose.Flatten(t)
-	} else if t.Each == "" {
+	}
+	if t.Each == "" {
 		source = propose.WithoutFirstRow(source, d.groupBy())
 	}
 	if !isNew {

@@ -10,7 +10,7 @@ import (
 
 const rowsPrefix = "$rows[]."
 
-// WithoutFirstRow removes the fields of a group that have only the value of its first row.
+// WithoutFirstRow removes the fields of a group in which its rows can differ.
 func WithoutFirstRow(source []model.SourceField, by []string) []model.SourceField {
 	return slices.DeleteFunc(slices.Clone(source), func(f model.SourceField) bool { return isInRows(f.Path, source) && !slices.Contains(by, f.Path) })
 }
