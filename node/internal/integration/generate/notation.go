@@ -28,6 +28,30 @@ type fieldText struct {
 	edits []filenotation.Edit
 }
 
+// Each choice between two edits of a text doubles the texts that a value can be, so the check follows only the
+// simplest ones.
+const (
+	maxTextsPerField = 8
+	maxTexts         = 100
+	maxEdits         = 16
+)
+
+// simplestTexts returns the distinct texts with the fewest edits, within the limits.
+func simplestTexts(fields []fieldText) (simplest []fieldText) {
+	fields = slices.Clone(fields)
+	slices.SortStableFunc(fields, func(a, b fieldText) int { return len(a.edits) - len(b.edits) })
+	editsByPath := map[string][][]filenotation.Edit{}
+	for _, f := range fields {
+		path := f.path.String()
+		known := editsByPath[path]
+		isKnown := slices.ContainsFunc(known, func(edits []filenotation.Edit) bool { return slices.Equal(edits, f.edits) })
+		if !isKnown && len(known) < maxTextsPerField && len(simplest) < maxTexts && len(f.edits) <= maxEdits {
+			editsByPath[path], simplest = append(known, f.edits), append(simplest, f)
+		}
+	}
+	return simplest
+}
+
 func withEdit(fields []fieldText, edit filenotation.Edit) []fieldText {
 	if edit == (filenotation.Edit{}) {
 		return fields

@@ -192,6 +192,7 @@ func (g *generator) alternatives(at string, options []operand, want string) (res
 		g.checkConstant(at, want, o.constant)
 		codes = append(codes, o.code)
 	}
+	result.fields = simplestTexts(result.fields)
 	return result, codes
 }
 
