@@ -79,7 +79,8 @@ func (m *modules) toRun(src Source) (g Generated, deferred bool, err error) {
 func (m *modules) setUpgraded(upgraded bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.upgraded = upgraded; !upgraded {
+	m.upgraded = upgraded
+	if !upgraded {
 		return
 	}
 	for key := range m.deferred {
