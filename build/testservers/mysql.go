@@ -35,7 +35,7 @@ func MySQL(t testing.TB) *Server {
 	first := filepath.Join(dir, "first.sql")
 	writeFile(t, credential{}, first, fmt.Sprintf("CREATE DATABASE IF NOT EXISTS %[1]s CHARACTER SET utf8mb4;\n"+
 		"CREATE USER IF NOT EXISTS %[2]s@'%%' IDENTIFIED BY '%[3]s';\nGRANT ALL ON `%[1]s%%`.* TO %[2]s@'%%';\n"+
-		"CREATE USER IF NOT EXISTS root@'127.0.0.1';\nGRANT ALL ON *.* TO root@'127.0.0.1';\n", s.Database, s.User, s.Password))
+		"CREATE USER IF NOT EXISTS root@'127.0.0.1';\nGRANT ALL ON *.* TO root@'127.0.0.1' WITH GRANT OPTION;\n", s.Database, s.User, s.Password))
 	s.args = append(mysqlArgs(data), option("--port=", s.Port), "--bind-address=127.0.0.1", "--mysqlx=OFF", "--socket="+filepath.Join(dir, "s"),
 		"--pid-file="+filepath.Join(dir, "pid"), "--init-file="+first, "--skip-name-resolve", "--tmpdir="+dir)
 	t.Cleanup(s.Kill)

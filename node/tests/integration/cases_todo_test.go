@@ -61,6 +61,9 @@ func (c *caseSite) checkTodo(run caseRun) {
 		if run.Removal != nil {
 			implied = append(implied, todo.KindRemoval)
 		}
+		if run.NotRemoved != "" {
+			implied = append(implied, todo.KindNotRemoved)
+		}
 		c.compareLists("todo", slices.DeleteFunc(kinds(), func(kind string) bool { return slices.Contains(implied, kind) }), nil)
 		return
 	}
