@@ -11,6 +11,15 @@ const changedText = unconvertible("would be changed by storing it as a number; s
 // identifierSyntax matches numbers that are more probably codes or phone numbers.
 var identifierSyntax = lazyPattern(`^(\+|-?0\d|\d+([eE]\d+|( \d+)+)$)`)
 
+const shortenedInteger = unconvertible("is not an integer with all its digits, because a spreadsheet has shortened it; format the column as text, and export it again")
+
+// shortenedSyntax matches what a spreadsheet makes of an integer with twelve or more digits.
+var shortenedSyntax = lazyPattern(`^-?\d[.,]\d{1,9}E\+1[1-9]$`)
+
+func isShortened(word string) bool {
+	return strings.Contains(word, "E+") && shortenedSyntax().MatchString(word)
+}
+
 func toDecimal(o *options) Function { return numberConverter(o, false) }
 
 func toInteger(o *options) Function { return numberConverter(o, true) }
@@ -19,6 +28,9 @@ func numberConverter(o *options, isInteger bool) Function {
 	o.inRangeLength = lengthWithin(string(o.Min), string(o.Max))
 	return converter(o, func(word string, origin Kind) (Value, error) {
 		value, err := o.readNumber(word, origin)
+		if err == nil && isInteger && origin == Text && isShortened(word) {
+			err = shortenedInteger
+		}
 		if err == nil && isInteger {
 			value, err = fitScale(o.rounded(value), 0, false)
 		}

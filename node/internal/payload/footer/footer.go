@@ -8,19 +8,8 @@ import (
 	"strings"
 )
 
-const (
-	totalWords = `(?:(?:grand|overall|sub|net|gross|invoice|order)[ -]?)?total(?:s|e|es|t)?|totaal|sum|somme|somma|soma|suma|summa|` +
-		`\pL*summen?|gesamt\pL*|insgesamt|(?:end)?ergebnis|razem|celkem|yhteensä|i alt|összesen|toplam|итого|всего|合计|合計|总计|總計|Σ`
-	footerWords = `end|ende|eof|footer|trailer|trl|count|records?|rows|lines|number of|mean|average|(?:closing )?balance|exported|generated|created|` +
-		`printed|source|note|page|anzahl|datensätze|zeilen|mittelwert|durchschnitt|\pL*saldo|kontostand|exportiert|erstellt|gedruckt|stand|quelle|hinweis|seite`
-)
-
-var (
-	totalLabel  = regexp.MustCompile(`(?i)^[^\pL]*(?:` + totalWords + `)(?:\PL|$)`)
-	footerLabel = regexp.MustCompile(`(?i)^(?:[#*=_-]{3}|# |[^\pL]*(?:` + totalWords + `|` + footerWords + `)(?:\PL|$))`)
-	// countLine matches a trailer such as T000012 or "TRL;12". Its group is the number.
-	countLine = regexp.MustCompile(`^\pL{1,10}(?:[^\pL\d]+|00)(\d{1,12})[^\pL\d]*$`)
-)
+// countLine matches a trailer such as T000012 or "TRL;12". Its group is the number.
+var countLine = regexp.MustCompile(`^\pL{1,10}(?:[^\pL\d]+|00)(\d{1,12})[^\pL\d]*$`)
 
 // Row is a line of a table.
 type Row struct {
@@ -29,23 +18,6 @@ type Row struct {
 	// Irregular is set if the line does not have the table's columns, so that its cells can be in any of them.
 	Irregular bool
 }
-
-// label returns the first cell that is neither empty nor a number.
-func (r Row) label() string {
-	for _, cell := range r.Cells {
-		if cell != "" && !amountOf(cell).isNumber() {
-			return cell
-		}
-	}
-	return ""
-}
-
-func (r Row) matches(label *regexp.Regexp) bool {
-	return label.MatchString(r.label()) || label.MatchString(r.Text)
-}
-
-// HasTotalLabel reports whether a row's first text is a word such as Total or Summe.
-func (r Row) HasTotalLabel() bool { return r.matches(totalLabel) }
 
 // StartsWith reports whether a row's first cell that is not empty, or its whole line, starts with a text.
 func (r Row) StartsWith(text string) bool {
@@ -61,7 +33,7 @@ func (r Row) IsRemark() bool {
 	switch {
 	case len(filled) == 0:
 		return true
-	case (r.Irregular || len(r.Cells) == 1) && r.matches(footerLabel):
+	case (r.Irregular || len(r.Cells) == 1) && r.hasFooterLabel():
 		return true
 	}
 	return len(filled) == 1 && (r.Irregular || len(r.Cells) > 2) && len(strings.Fields(filled[0])) >= sentenceWords
@@ -74,8 +46,9 @@ type Table struct {
 }
 
 type column struct {
-	sum    total
-	filled int
+	sum     total
+	section total // since the last totals row
+	filled  int
 }
 
 // Add adds a record.
@@ -89,9 +62,18 @@ func (t *Table) Add(r Row) {
 			t.columns = append(t.columns, column{})
 		}
 		if cell != "" {
-			t.columns[i].filled++
-			t.columns[i].sum.add(amountOf(cell))
+			c, value := &t.columns[i], amountOf(cell)
+			c.filled++
+			c.sum.add(value)
+			c.section.add(value)
 		}
+	}
+}
+
+// EndSection starts the sums for the next subtotal.
+func (t *Table) EndSection() {
+	for i := range t.columns {
+		t.columns[i].section = total{}
 	}
 }
 
@@ -118,7 +100,7 @@ func (t *Table) hasSums(r Row) bool {
 		if !r.Irregular {
 			candidates = t.columns[min(i, len(t.columns)):min(i+1, len(t.columns))]
 		}
-		if slices.ContainsFunc(candidates, func(c column) bool { return c.sum.equals(value) }) {
+		if slices.ContainsFunc(candidates, func(c column) bool { return c.sum.equals(value) || c.section.equals(value) }) {
 			sums++
 		} else {
 			others++
@@ -130,12 +112,18 @@ func (t *Table) hasSums(r Row) bool {
 // IsTotal reports whether a row is labeled as a total, and has the sums of the records.
 func (t *Table) IsTotal(r Row) bool { return r.HasTotalLabel() && t.hasSums(r) }
 
+// IsSubtotal is [Table.IsTotal] for a row that others follow. Each record with such a label could have the sum so far
+// by chance, so the row must also lack a value, or be called a subtotal.
+func (t *Table) IsSubtotal(r Row) bool {
+	return t.IsTotal(r) && (t.hasGap(r) || r.hasWord(isSubtotalWord))
+}
+
 // IsFooter reports whether a row is a remark, a total, a labeled row with gaps, or a trailer with the number of records.
 func (t *Table) IsFooter(r Row) bool {
 	switch {
 	case r.IsRemark(), t.IsTotal(r):
 		return true
-	case r.matches(footerLabel):
+	case r.hasFooterLabel():
 		return t.rows == 0 || t.hasGap(r) || t.hasCount(r)
 	case r.label() == "" && r.Cells[0] == "":
 		return t.hasGap(r) && t.hasSums(r)
@@ -155,5 +143,5 @@ func (t *Table) hasCount(r Row) bool {
 	}
 	count, err := strconv.Atoi(parts[1])
 	// A record such as A0004 has its own position, so only a label may count more than the records.
-	return err == nil && (count == t.rows || r.matches(footerLabel) && count > t.rows && count <= t.rows+2)
+	return err == nil && (count == t.rows || r.hasFooterLabel() && count > t.rows && count <= t.rows+2)
 }

@@ -29,6 +29,7 @@ func TestLastRow(t *testing.T) {
 		records + ";Gesamtsumme:;;1200,75 €":    {true, true},
 		records + "SUMME;netto;10;1.200,75":     {true, true},
 		records + "Grand total;;10;600,38":      {true, true},
+		records + "Region North Total;;10;":     {true, true},
 		records + "Total;1200,75":               {true, true},
 		"a;0.1\nb;0.2\nSum;0.30000000000000004": {true, true},
 		"a;$1,000.00\nb;-$250\nTotal;$750.00":   {true, true},

@@ -44,7 +44,7 @@ type batch struct {
 	Columns []string       `json:"columns,omitempty"`
 	Errors  map[int]string `json:"errors,omitempty"`
 	Skipped int            `json:"skipped"`
-	Total   bool           `json:"total,omitempty"`
+	Totals  []int          `json:"totals,omitempty"`
 	End     string         `json:"end,omitempty"`
 
 	records []byte // each followed by a comma
@@ -111,40 +111,60 @@ func inEntry(d records.Document, err error) error {
 
 // read sends at least one batch, so that the columns of a table without rows are checked too.
 func (r *reader) read(ctx context.Context, file *records.File, index int, d records.Document) error {
-	rows := &body{Document: d, skipLast: r.input.skipLast}
-	for b := (batch{}); ; {
-		record, err := rows.Next()
-		if rows.ended {
-			b.Skipped, b.End = len(rows.held), endOf(file, d, b)
-			return r.sendLast(ctx, index, rows, b)
-		}
-		if err != nil {
+	rows, sorter := &body{Document: d, skipLast: r.input.skipLast}, newRowSorter(r.input, index, d)
+	defer sorter.close()
+	var b batch
+	var kind rowKind
+	record, err := rows.Next()
+	for ; err == nil; record, err = rows.Next() {
+		if kind, err = sorter.kindOf(ctx, record, false); err != nil {
 			return err
 		}
-		if len(b.IDs) == batchRecords || len(b.records) >= batchBytes {
-			if err := r.send(ctx, d, b); err != nil {
-				return err
-			}
-			b = batch{records: b.records[:0]}
-		}
-		if err := r.add(&b, d, record); err != nil {
-			return fmt.Errorf("line %d: %w", record.Line, err)
+		if err := r.place(ctx, &b, d, record, kind); err != nil {
+			return err
 		}
 	}
-}
-
-// sendLast examines the end of a table, and sends its last batch.
-func (r *reader) sendLast(ctx context.Context, index int, rows *body, b batch) (err error) {
-	if r.checksFooter && len(rows.held) > 0 {
-		err = r.input.requireFooter(ctx, index, rows.Document, rows.last, rows.held[0])
-	}
-	if err == nil && len(b.IDs) > 0 {
-		b.Total, err = r.input.endsWithTotal(ctx, index, rows.Document, rows.last)
-	}
-	if err != nil {
+	if !rows.ended {
 		return err
 	}
-	return r.send(ctx, rows.Document, b)
+	if r.checksFooter && len(rows.held) > 0 {
+		if err := r.input.requireFooter(ctx, index, d, rows.last, rows.held[0]); err != nil {
+			return err
+		}
+	}
+	if kind == dataRow && len(b.IDs) > 0 {
+		if kind, err = sorter.kindOf(ctx, rows.last, true); err != nil {
+			return err
+		}
+		b.markLast(kind)
+	}
+	b.Skipped, b.End = b.Skipped+len(rows.held), endOf(file, d, b)
+	return r.send(ctx, d, b)
+}
+
+// place adds a row to a batch. It first sends a batch that is full.
+func (r *reader) place(ctx context.Context, b *batch, d records.Document, record records.Record, kind rowKind) error {
+	if kind == headerRow {
+		b.Skipped++
+		return nil
+	}
+	if len(b.IDs) == batchRecords || len(b.records) >= batchBytes {
+		if err := r.send(ctx, d, *b); err != nil {
+			return err
+		}
+		*b = batch{records: b.records[:0]}
+	}
+	if err := r.add(b, d, record); err != nil {
+		return fmt.Errorf("line %d: %w", record.Line, err)
+	}
+	b.markLast(kind)
+	return nil
+}
+
+func (b *batch) markLast(kind rowKind) {
+	if kind == totalRow {
+		b.Totals = append(b.Totals, len(b.IDs)-1)
+	}
 }
 
 // endOf describes how a document ends. Its last batch has its last record, if there is one.

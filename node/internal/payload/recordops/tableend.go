@@ -1,27 +1,18 @@
 package recordops
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
-	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/footer"
 	"signalbox.internal/node/internal/payload/records"
-	"signalbox.internal/node/library/ordered"
 )
 
-// tableFormats can end with a totals row.
-var tableFormats = []string{payload.CSV, payload.XLSX, "fixed"}
-
-// tables is an input whose documents can be read again. Only an input with a footer, or with a last row that is
-// labeled as a total, needs that.
+// tables is an input whose documents can be read again. Only one with a footer, or with a row that is labeled as a
+// total, needs that.
 type tables struct {
 	source   records.Source
 	options  records.Options
@@ -29,41 +20,51 @@ type tables struct {
 	footer   string // the start of the first skipped line; if it is empty, package footer decides
 }
 
-// summarize reads the document with an index. It adds the records above a line to the table.
-func (t tables) summarize(ctx context.Context, index, line int, toRow func(records.Record) footer.Row) (*footer.Table, error) {
-	file, err := records.Open(ctx, t.source, t.options)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	file.UseTextRows()
-	file.Skip(index)
-	d, err := file.Next()
-	table := &footer.Table{}
-	for err == nil {
-		var record records.Record
-		if record, err = d.Next(); err != nil || record.Line >= line {
-			break
-		}
-		table.Add(toRow(record))
-	}
-	return table, err
+// summary sums the records of a document with a reader of its own, which follows the run's reader only on demand.
+type summary struct {
+	footer.Table
+	input tables
+	index int // of the document
+	toRow func(records.Record) footer.Row
+
+	file     *records.File // nil until it is needed
+	document records.Document
+	pending  records.Record // read, but not added; it has no line if there is none
 }
 
-// endsWithTotal reports whether the last record of a document is a totals row.
-func (t tables) endsWithTotal(ctx context.Context, index int, d records.Document, last records.Record) (bool, error) {
-	toRow := rowReader(d, last)
-	if !slices.Contains(tableFormats, d.Format) || !toRow(last).HasTotalLabel() {
-		return false, nil
+// advance adds the records above a line.
+func (s *summary) advance(ctx context.Context, line int) (err error) {
+	if s.file == nil {
+		if s.file, err = records.Open(ctx, s.input.source, s.input.options); err != nil {
+			return err
+		}
+		s.file.UseTextRows()
+		s.file.Skip(s.index)
+		s.document, err = s.file.Next()
 	}
-	table, err := t.summarize(ctx, index, last.Line, toRow)
-	return err == nil && table.IsTotal(toRow(last)), err
+	for err == nil && s.pending.Line < line {
+		if s.pending.Line > 0 {
+			s.Add(s.toRow(s.pending))
+		}
+		s.pending, err = s.document.Next()
+	}
+	return err
+}
+
+// omit excludes the record at the line of the last advance from the sums.
+func (s *summary) omit() { s.pending = records.Record{} }
+
+func (s *summary) close() {
+	if s.file != nil {
+		s.file.Close()
+	}
 }
 
 // requireFooter fails unless the first skipped line of a document is a footer. last is the record above it, if any.
 func (t tables) requireFooter(ctx context.Context, index int, d records.Document, last, first records.Record) error {
 	toRow := rowReader(d, last)
 	row := toRow(first)
+	row.Cells = slices.Clone(row.Cells)
 	if t.footer != "" {
 		if row.StartsWith(t.footer) || strings.HasPrefix(first.Raw, t.footer) {
 			return nil
@@ -73,8 +74,9 @@ func (t tables) requireFooter(ctx context.Context, index int, d records.Document
 	if row.IsRemark() {
 		return nil
 	}
-	table, err := t.summarize(ctx, index, first.Line, toRow)
-	if err != nil || table.IsFooter(row) {
+	table := &summary{input: t, index: index, toRow: toRow}
+	defer table.close()
+	if err := table.advance(ctx, first.Line); err != nil || table.IsFooter(row) {
 		return err
 	}
 	return fmt.Errorf("line %d looks like a record instead of a footer, and source.skip_last would discard it; the file may be incomplete; "+
@@ -130,57 +132,4 @@ func (b *body) Next() (records.Record, error) {
 	b.last = b.held[0]
 	b.held = b.held[:copy(b.held, b.held[1:])]
 	return b.last, nil
-}
-
-// rowReader returns a function that arranges a record in the columns of its document. Those of JSON Lines are the
-// fields of an example.
-func rowReader(d records.Document, example records.Record) func(records.Record) footer.Row {
-	var names []string
-	if text, ok := example.Value.(json.RawMessage); ok && d.Format == "jsonl" {
-		for name := range gjson.ParseBytes(text).Map() {
-			names = append(names, name)
-		}
-		slices.Sort(names)
-	}
-	return func(record records.Record) footer.Row {
-		row := footer.Row{Cells: cellsOf(record, names), Irregular: record.Err != nil && d.Format != payload.XLSX}
-		if d.Format == "fixed" || d.Format == "lines" {
-			row.Text = record.Raw
-		}
-		return row
-	}
-}
-
-func cellsOf(record records.Record, names []string) (cells []string) {
-	add := func(value any) { cells = append(cells, strings.TrimSpace(fmt.Sprint(cmp.Or(value, "")))) }
-	switch v := record.Value.(type) {
-	case *records.TextRow:
-		for _, field := range v.Fields() {
-			cells = append(cells, strings.TrimSpace(field))
-		}
-	case *ordered.Object:
-		for _, value := range v.All() {
-			add(value)
-		}
-	case []any:
-		for _, value := range v {
-			add(value)
-		}
-	case []string:
-		for _, value := range v {
-			add(value)
-		}
-	case string:
-		add(v)
-	case json.RawMessage:
-		fields := gjson.ParseBytes(v).Map()
-		for _, name := range names {
-			add(fields[name].String())
-		}
-	default: // it could not be parsed
-		for field := range strings.SplitSeq(record.Raw, string(cmp.Or(record.Delimiter, '\t'))) {
-			add(strings.Trim(field, `" `))
-		}
-	}
-	return cells
 }

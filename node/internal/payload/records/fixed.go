@@ -22,14 +22,20 @@ type fixed struct {
 	end     int            // the last position of any column
 	width   func(rune) int // the number of positions that a character occupies
 	offsets []int          // reused by parse
+
+	lastStart    int // the positions before the last column
+	lineLength   int // of all ordinary lines; 0 if they differ
+	countsBytes  bool
+	unterminated bool    // the current line has no line end
+	starts       [2]byte // the first bytes of the previous two lines
 }
 
 // ReadFixed reads fixed-width records.
 func ReadFixed(r io.Reader, o Options) (Reader, error) {
-	f := &fixed{columns: o.Columns, width: func(rune) int { return 1 }}
+	f := &fixed{columns: o.Columns, width: func(rune) int { return 1 }, countsBytes: o.BytePositions}
 	names := make([]string, len(o.Columns))
 	for i, c := range o.Columns {
-		names[i], f.end = c.Name, max(f.end, c.To)
+		names[i], f.end, f.lastStart = c.Name, max(f.end, c.To), max(f.lastStart, c.From-1)
 	}
 	f.object = ordered.Like(names)
 	buffered := bufio.NewReader(r)
@@ -47,7 +53,13 @@ func ReadFixed(r io.Reader, o Options) (Reader, error) {
 	if o.RecordLength > 0 {
 		return scanLines(text, o, f.splitLength(o.RecordLength), f.parse), nil
 	}
-	l := scanLines(text, o, f.checkLineEnds(lineSplitter()), f.parse)
+	surveyed := bufio.NewReaderSize(text, surveySize)
+	head, err := surveyed.Peek(surveySize)
+	if err != nil && err != io.EOF { //nolint:errorlint // a wrapped one is a failure
+		return nil, err
+	}
+	f.lineLength = commonLength(head, o.CSV.Skip)
+	l := scanLines(surveyed, o, f.noteEnd(f.checkLineEnds(lineSplitter())), f.parse)
 	l.advice = "; if the file has no line ends, set file.record_length; otherwise raise max_body"
 	return l, nil
 }
@@ -78,6 +90,9 @@ func encodedWidth(label string, head []byte) func(rune) int {
 // parse cuts a record into fields. A short line has empty trailing fields, because editors remove
 // trailing spaces.
 func (f *fixed) parse(line string) (any, error) {
+	if err := f.checkLength(line); err != nil {
+		return nil, err
+	}
 	const inside = -1
 	f.offsets = f.offsets[:0] // in line, of each position
 	for offset, r := range line {

@@ -67,3 +67,23 @@ func TestLongFileWithoutLineEnds(t *testing.T) {
 		t.Errorf("got %s, want the advice to set file.record_length", got)
 	}
 }
+
+func TestFixedShortLastLine(t *testing.T) {
+	t.Parallel()
+	options := records.Options{Columns: []odb.Column{{Name: "type", From: 1, To: 1}, {Name: "qty", From: 2, To: 6}}}
+	for text, wantCut := range map[string]bool{
+		"D00012\nD00034\nD000":   true,
+		"D00012\nD00034\nT2":     false,
+		"D00012\nD00034\nD000\n": false,
+		"D00012\nD034\nD0":       false,
+	} {
+		reader, err := records.ReadFixed(strings.NewReader(text), options)
+		var last records.Record
+		for i := 0; i < 3 && err == nil; i++ {
+			last, err = reader.Next()
+		}
+		if err != nil || (last.Err != nil) != wantCut {
+			t.Errorf("%q: got %v and %v; want a truncation: %t", text, err, last.Err, wantCut)
+		}
+	}
+}

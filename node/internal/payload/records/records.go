@@ -97,7 +97,7 @@ var errEncoding = errors.New("the text is not valid in its character set; set fi
 // checked marks a record whose text was not decoded correctly.
 func checked(r Record) Record {
 	if !utf8.ValidString(r.Raw) {
-		return Record{Line: r.Line, Raw: strings.ToValidUTF8(r.Raw, "\uFFFD"), Err: errEncoding}
+		return Record{Line: r.Line, Raw: strings.ToValidUTF8(r.Raw, "\uFFFD"), Err: errEncoding, Delimiter: r.Delimiter}
 	}
 	return r
 }

@@ -36,7 +36,7 @@ func TestCausesMatchTheSDK(t *testing.T) {
 		`the key sku = "A " differs from that of an earlier record`: {"repeated", "the key ${key} differs from that of an earlier record", `key_collides map[value:sku = "A "]`},
 		`the key for detecting changes is empty; fill`:              {"changed", `"the key for detecting changes is empty;`, "key_empty map[]"},
 		`the integration remembers the maximum number of keys; run`: {"changed", `"the integration remembers the maximum number of keys;`, "memory_full map[]"},
-		`the row is the total of the rows above it; set`:            {"pipeline", `"the row is the total of the rows above it;`, "totals_row map[]"},
+		`the row is the total of the rows above it, or`:             {"pipeline", `"the row is the total of the rows above it,`, "totals_row map[]"},
 		`note: "duplicate key" is not a UUID`:                       {"text.go", `"is not a UUID"`, ""},
 	} {
 		got := ""

@@ -35,7 +35,7 @@ export interface Item {
   /** By the index of the target; undefined if the record is skipped or invalid. */
   results: Data[][] | undefined;
   problem?: Problem;
-  /** It is rejected as the totals row of its table, so it has no key and belongs to no group. */
+  /** It is rejected as a totals row of its table, so it has no key and belongs to no group. */
   isTotal?: boolean;
   /** The digest of its key, in the source and in a table, if it is rejected because another key has that row. */
   collision?: string;

@@ -76,7 +76,8 @@ function checkColumns(columns: readonly string[] | undefined, expected: readonly
   const missing = columns ? expected.filter((name) => !columns.includes(name)) : [];
   if (missing.length === 0) return undefined;
   const list = (names: readonly string[] = []): string => names.slice(0, 20).map((name) => JSON.stringify(name.slice(0, 60))).join(", ");
-  return new ShapeChanged(missing, `the input has no column ${list(missing)}; its columns are ${shown(list(columns))}; correct the input, or edit the integration`);
+  const title = columns?.length === 1 && missing.length > 1 ? "; if that is a title, set source.skip" : "";
+  return new ShapeChanged(missing, `the input has no column ${list(missing)}; its columns are ${shown(list(columns))}; correct the input, or edit the integration${title}`);
 }
 
 /** Returns the arguments with which the node reads a blob. */

@@ -11,7 +11,7 @@ import { Shapes } from "./shapes";
 import type { Batch, Data, GroupStep, Integration, Meta, RunInfo, Target, Transform } from "./types";
 
 const unparsed = "the record could not be parsed; correct its fields, and remove $unparsed";
-const totalsRow = "the row is the total of the rows above it; set source.skip_last to skip it in every file, or resend it if it is a record";
+const totalsRow = "the row is the total of the rows above it, or a remark below that; resend it if it is a record, or set source.skip_last to skip the last lines of every file";
 
 export class Pipeline {
   /** Receives each record that leaves a step. */
@@ -33,6 +33,8 @@ export class Pipeline {
   private readonly shapes = new Shapes();
   private meta: Meta & { line: number };
   private file: string | undefined;
+  /** Whether the current batch has totals rows. */
+  private hasTotals = false;
 
   constructor(run: RunInfo, integration: Integration) {
     const { steps = [] } = integration;
@@ -70,7 +72,7 @@ export class Pipeline {
     }
   }
 
-  itemsOf({ records, ids = this.run.records.identify("", records), lines, file, errors, changed, total }: Batch): Item[] {
+  itemsOf({ records, ids = this.run.records.identify("", records), lines, file, errors, changed, totals = [] }: Batch): Item[] {
     const items: Item[] = [];
     for (let i = 0, n = records.length; i < n; i++) {
       const record = records[i];
@@ -78,8 +80,11 @@ export class Pipeline {
       if (changed !== undefined || record?.$unparsed !== undefined) item.problem = problemOf(changed ?? new Invalid(errors?.[i] === undefined ? unparsed : shownSyntax(errors[i]!)), "source", item.line);
       items[i] = item;
     }
-    const last = total ? items.at(-1) : undefined;
-    if (last) Object.assign(last, { isTotal: true, problem: problemOf(new Invalid(totalsRow), "source", last.line) });
+    for (const index of totals) {
+      const item = items[index];
+      if (item) Object.assign(item, { isTotal: true, problem: problemOf(new Invalid(totalsRow), "source", item.line) });
+    }
+    this.hasTotals = totals.length > 0;
     this.read += items.length;
     return items;
   }
@@ -87,9 +92,9 @@ export class Pipeline {
   /** Returns the items that are mapped, skipped or invalid. The others wait for `groups`. */
   process(items: Item[]): Item[] {
     if (this.grouping === undefined) return this.complete(items, 0);
-    const skipped = items.at(-1)?.isTotal ? items.slice(-1) : [];
+    const skipped = this.hasTotals ? items.filter((item) => item.isTotal) : [];
     const comparedAt = Math.min(this.comparison?.index ?? Infinity, this.groupAt);
-    let members = this.prepareMembers(skipped.length > 0 ? items.slice(0, -1) : items, 0, comparedAt, skipped);
+    let members = this.prepareMembers(this.hasTotals ? items.filter((item) => !item.isTotal) : items, 0, comparedAt, skipped);
     if (comparedAt < this.groupAt) {
       this.selectChanged(members);
       for (const item of members) if (item.unchanged) skipped.push(item);

@@ -37,8 +37,7 @@ export function previewOf(run: RunInfo, integration: Integration, batches: Itera
     }
   };
   for (const batch of batches) {
-    const records = batch.records.slice(0, maxRead - out.source.count);
-    const items = pipeline.itemsOf({ ...batch, records, total: batch.total === true && records.length === batch.records.length });
+    const items = pipeline.itemsOf({ ...batch, records: batch.records.slice(0, maxRead - out.source.count) });
     // Without targets, the caller analyzes the sample, and needs all of it.
     for (const { source } of items) if (++out.source.count <= maxShown || targets.length + steps.length === 0) out.source.records.push(source);
     settle(batch.changed ? items : pipeline.process(items));

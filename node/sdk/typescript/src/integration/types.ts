@@ -73,9 +73,9 @@ export interface Batch {
   errors?: { [index: number]: string };
   /** In the last batch of a file or of an archive's entry: it has no records, or whether its text ends with a line break. */
   end?: "empty" | "terminated" | "unterminated";
-  /** Its last record is the totals row of its table. */
-  total?: boolean;
-  /** The number of lines below the table. */
+  /** The indexes of the rows that are totals, or remarks below one. */
+  totals?: number[];
+  /** The number of lines below the table, and of repeated headers. */
   skipped?: number;
   /** A condition on metadata has skipped the input before it was read, so it does not count as empty. */
   excluded?: boolean;

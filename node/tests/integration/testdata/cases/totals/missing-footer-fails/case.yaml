@@ -17,3 +17,6 @@ runs:
     counts: {written: 3, skipped: 1}
     rows:
       stock: [[A, 5], [B, 2], [C, 4]]
+  - about: The last record cannot be decoded, which does not make it a remark.
+    input: {text: "sku;qty\nA;5\nB;2\nC;4\nGrün und blau;4\n", charset: windows-1252}
+    error: line 5 looks like a record

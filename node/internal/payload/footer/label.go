@@ -1,0 +1,62 @@
+package footer
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+)
+
+// maxLabelWords is the number of a text's words among which a total is looked for, as in "Region North Total".
+const maxLabelWords = 4
+
+var footerLabel = regexp.MustCompile(`(?i)^(?:[#*=_-]{3}|# |\PL*(?:` +
+	`end|eof|footer|trailer|trl|count|records?|rows|lines|number of|mean|average|(?:closing )?balance|exported|generated|created|printed|source|note|page|` +
+	`ende|anzahl|datensätze|zeilen|mittelwert|durchschnitt|\pL*saldo|kontostand|exportiert|erstellt|gedruckt|stand|quelle|hinweis|seite)(?:\PL|$))`)
+
+func isSubtotalWord(word string) bool { return word == "subtotal" || word == "zwischensumme" }
+
+func isTotalWord(word string) bool {
+	switch word {
+	case "total", "totals", "subtotal", "sum", "insgesamt", "ergebnis", "totale", "totales", "totaal", "totalt", "somme", "somma", "soma", "suma", "summa",
+		"razem", "celkem", "yhteensä", "összesen", "toplam", "итого", "всего", "合计", "合計", "总计", "總計", "σ":
+		return true
+	}
+	return strings.HasPrefix(word, "gesamt") || strings.HasSuffix(word, "summe") || strings.HasSuffix(word, "summen")
+}
+
+// hasWord reports whether one of the first words of a text matches, in lower case.
+func hasWord(text string, matches func(string) bool) bool {
+	count := 0
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !unicode.IsLetter(r) }) {
+		if count++; count > maxLabelWords {
+			break
+		}
+		if matches(strings.ToLower(word)) {
+			return true
+		}
+	}
+	return false
+}
+
+// label returns the first cell that has a letter, and does not start with a number.
+func (r Row) label() string {
+	for _, cell := range r.Cells {
+		if cell != "" && !unicode.IsDigit(rune(cell[0])) && strings.ContainsFunc(cell, unicode.IsLetter) {
+			return cell
+		}
+	}
+	return ""
+}
+
+// HasTotalLabel reports whether a row's first text has a word such as Total or Summe. It is cheap enough for every row.
+func (r Row) HasTotalLabel() bool { return r.hasWord(isTotalWord) }
+
+// hasWord also reads the start of the line, up to its first gap, because a label can cross fixed columns.
+func (r Row) hasWord(matches func(string) bool) bool {
+	start, _, _ := strings.Cut(strings.TrimSpace(r.Text), "  ")
+	return hasWord(r.label(), matches) || hasWord(start, matches)
+}
+
+func (r Row) hasFooterLabel() bool {
+	return r.HasTotalLabel() || footerLabel.MatchString(r.label()) || footerLabel.MatchString(strings.Join(r.Cells, "")) || footerLabel.MatchString(r.Text)
+}
