@@ -16,13 +16,20 @@ func (g *generator) replaceByKey(t *target, key []field) {
 		}
 		return
 	}
-	t.severalResults = true
+	keyOf := func(s scope) string { return g.structure(s, t, key, 0) }
+	keys, mayLackRows := t.each, t.AllowEmpty || t.When != nil && usesItem(*t.When)
+	if mayLackRows { // a parent without rows deletes the stored ones
+		keys = loop{list: parent}
+	}
 	t.envelope = func(s scope, rows string) string {
-		args := []string{rows, literal(t.SQL.Key)}
-		if t.AllowEmpty || t.each.filter != nil { // a parent without rows deletes the stored ones
-			args = append(args, g.repeat(s, loop{list: parent}, func(s scope) string { return g.structure(s, t, key, 0) }))
+		if mayLackRows {
+			return g.call("rowsByKey", rows, literal(t.SQL.Key), g.repeat(s, keys, keyOf))
 		}
-		return g.call("rowsByKey", args...)
+		return g.call("rowsByKey", rows, literal(t.SQL.Key))
+	}
+	t.perResult = func(s scope, value func(scope) string) string {
+		values := g.repeat(s, keys, func(s scope) string { return object{"..." + keyOf(s), "$value: " + value(s)}.String() })
+		return g.call("rowsByKey", values, literal(t.SQL.Key)) + ".map(({ rows }) => rows[0]?.$value)"
 	}
 }
 

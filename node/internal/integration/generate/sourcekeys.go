@@ -34,11 +34,8 @@ func (g *generator) setSourceKeys(t *target, o *object) {
 	if len(key) == 0 {
 		return
 	}
-	s, each := recordScope(), t.each
-	if t.combined { // the record is one result
-		each = loop{}
-	}
-	values := g.repeat(s, each, func(s scope) string {
+	s := recordScope()
+	values := g.perResult(s, t, func(s scope) string {
 		codes := mapped(key, func(f field) string { return g.read(s, f.at+".value", f.Value.From).code })
 		if len(codes) == 1 {
 			return codes[0]
@@ -50,4 +47,15 @@ func (g *generator) setSourceKeys(t *target, o *object) {
 	keys.set("remedy", quote(strings.Join(mapped(key, keyRemedy), ", or ")))
 	keys.set("read", s.arrow(nil, values))
 	o.set("sourceKeys", keys.String())
+}
+
+// perResult returns an array with a value for each result of a record.
+func (g *generator) perResult(s scope, t *target, value func(scope) string) string {
+	switch {
+	case t.perResult != nil:
+		return t.perResult(s, value)
+	case t.combined: // the record is one result
+		return g.repeat(s, loop{}, value)
+	}
+	return g.repeat(s, t.each, value)
 }

@@ -23,8 +23,8 @@ type target struct {
 	envelope func(s scope, content string) string
 	// combined means that the content is the array of all rows of a record.
 	combined bool
-	// severalResults means that the envelope of combined rows returns an array of results.
-	severalResults bool
+	// perResult is set if the envelope of combined rows returns an array of results. It returns an array with a value for each.
+	perResult func(s scope, value func(scope) string) string
 
 	reads    []model.Path // by the whole function
 	values   usage        // of the mapped fields
@@ -140,7 +140,7 @@ func (g *generator) mapFunction(t *target) string {
 		}
 	}
 	switch {
-	case t.severalResults:
+	case t.perResult != nil:
 		results = t.envelope(s, "rows")
 	case t.combined:
 		results = "[" + t.envelope(s, "rows") + "]"
