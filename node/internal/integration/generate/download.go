@@ -71,7 +71,8 @@ func storedExtensions(m model.Model) (extensions []string) {
 			out = t.Mail.Attachment
 		}
 		isRouted := (t.When != nil || t.Otherwise) && len(m.Targets) > 1
-		if out == nil || out.Format != "bytes" || out.PGP != nil || isRouted || m.Source.Entries != "" {
+		isCopy := out != nil && out.Format == "bytes" && out.PGP == nil
+		if !isCopy || isRouted || m.Source.Entries != "" {
 			continue
 		}
 		if match := fixedExtension.FindStringSubmatch(out.Name); match != nil {

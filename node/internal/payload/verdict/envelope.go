@@ -110,10 +110,9 @@ func (v *envelope) follow(object *ordered.Object, path []string) {
 
 // addRecord adds a response that is one record. Its fields are data, unless it only wraps lists.
 func (v *envelope) addRecord(object *ordered.Object) {
-	if v.isXML {
-		if _, root := object.At(0); !isErrorDocument(object) {
-			object, _ = root.(*ordered.Object)
-		}
+	if v.isXML && !isErrorDocument(object) {
+		_, root := object.At(0)
+		object, _ = root.(*ordered.Object)
 	}
 	if object == nil {
 		return
@@ -132,7 +131,7 @@ func isErrorDocument(object *ordered.Object) bool {
 	if s.denied && s.reported && member(object, identities) == nil {
 		return true
 	}
-	return (s.denied || s.reported || s.httpError || s.failed && !isState) && !hasData(object)
+	return (s.isError() || s.failed && !isState) && !hasData(object)
 }
 
 // addLists adds the objects in a record that wrap a list, except in the unused fields of a resource.
@@ -233,9 +232,9 @@ func (v *envelope) addLinks(value any, path []string) (isList bool) {
 	for _, link := range elements(value) {
 		relation := member(link, relations)
 		isList = isList || relation != nil
-		if address := textOf(member(link, addresses)); is(relation, "next") && v.link == "" {
-			v.link = address
-			v.fields = append(v.fields, field{path: path, name: "next", value: address})
+		if is(relation, "next") && v.link == "" {
+			v.link = textOf(member(link, addresses))
+			v.fields = append(v.fields, field{path: path, name: "next", value: v.link})
 		}
 	}
 	v.hasLinks = v.hasLinks || isList

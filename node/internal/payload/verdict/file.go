@@ -67,7 +67,7 @@ func judgeFile(r Response, e Expectation) Verdict {
 	case r.Status == http.StatusPartialContent && !e.AllowPartial:
 		return Verdict{State: Partial, Reason: "the server returned only a part of the file (206); remove the Range header from the connection"}
 	}
-	isBlank, content := isWhole && len(trimmed(r.Body)) == 0, kindOf(r)
+	isBlank, content := isWhole && len(trimmed(r.Body)) == 0, kindOf(r, e.File)
 	if !isBlank && !e.File.accepts(content, r.Name) {
 		return failure("the response is %s instead of the file, probably an error or a login; check the path, the credentials and the format", content)
 	}
@@ -103,7 +103,7 @@ func judgeContent(r Response, e Expectation, content kind) Verdict {
 	return judgeList(r, e, d)
 }
 
-func kindOf(r Response) kind {
+func kindOf(r Response, f File) kind {
 	text := trimmed(r.Body)
 	head := text[:min(len(text), 1024)]
 	switch {
@@ -115,8 +115,8 @@ func kindOf(r Response) kind {
 		return pdf
 	case bytes.ContainsFunc(head, func(r rune) bool { return r < '\t' }):
 		return binary
-	case bytes.HasPrefix(text, []byte("<")):
-		if strings.Contains(r.Headers["content-type"], "html") && htmlFragment.Match(head) {
+	case bytes.HasPrefix(text, []byte("<")) && !angledHeader.Match(head):
+		if f.Format != "xml" && strings.Contains(r.Headers["content-type"], "html") && htmlFragment.Match(head) {
 			return webPage
 		}
 		return xmlText
@@ -129,8 +129,10 @@ func kindOf(r Response) kind {
 var (
 	// htmlFragment matches the start of a page without its outer elements, such as the warning of a script.
 	htmlFragment = regexp.MustCompile(`(?i)^<(head|body|meta|title|script|style|div|span|p|br|b|h[1-6]|pre|form|center|font|a)[\s/>]`)
+	// angledHeader matches a CSV header such as <TICKER>,<DATE>.
+	angledHeader = regexp.MustCompile(`^<[^<>]*>[,;|]`)
 	// jsonStart does not match a CSV header such as [id];[name].
-	jsonStart = regexp.MustCompile(`^(\{\s*["}]|\[\s*([\]\[{"]|[\d.,\s-]+(\]\s*)?$))`)
+	jsonStart = regexp.MustCompile(`^(\{\s*["}]|\[\s*([\]\[{"]|(true|false|null)\s*[,\]]|[\d.,\s-]+(\]\s*)?$))`)
 )
 
 func extensionOf(name string) string { return strings.ToLower(strings.TrimPrefix(path.Ext(name), ".")) }

@@ -89,7 +89,7 @@ func (v *envelope) decidesMatch() bool { return v.size > 1 || v.size == 1 && v.M
 func (v *envelope) reportedError() *ordered.Object {
 	for _, object := range v.objects {
 		s := signsOf(object, noEcho)
-		if s.denied || s.reported || s.httpError || s.failed && !isResource(object) {
+		if s.isError() || s.failed && !isResource(object) {
 			return object
 		}
 	}
@@ -212,7 +212,8 @@ func (v *envelope) change(page Page) string {
 		}
 		before := page.Read.Totals[i]
 		countsRemaining := !page.Numbered && now.Value == before.Value-before.Read
-		if now.Value != before.Value && !countsRemaining && (v.Mirror || page.Numbered && now.Value < before.Value) {
+		matters := v.Mirror || page.Numbered && now.Value < before.Value
+		if now.Value != before.Value && !countsRemaining && matters {
 			return fmt.Sprintf("it has changed while it was read (%s was %d, and then %d)", now.Field, before.Value, now.Value)
 		}
 	}

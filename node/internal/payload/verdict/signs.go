@@ -27,7 +27,7 @@ var (
 		"apiversion meta metadata responsemetadata extensions warning warnings documentationurl needed provided retryafter")
 	failedWords  = namesOf("error fail failed failure fatal nok partialfailure")
 	successWords = namesOf("ok success warning")
-	noError      = regexp.MustCompile(`(?i)^(0*|200|false|null|none|no|ok|success|no[ _]?errors?)$`)
+	noError      = regexp.MustCompile(`(?i)^(0*|200|false|null|none|no?|n/a|ok|success|no[ _]?errors?)$`)
 	// errorLine matches a short text that is nothing but an error.
 	errorLine = regexp.MustCompile(`(?i)^(fatal )?(error|failed|failure)($|[:!]\s*(.*))`)
 )
@@ -78,6 +78,9 @@ type signs struct {
 	httpError bool // the status or code is that of an HTTP error
 	explained bool // there is a message
 }
+
+// isError omits failed, which needs the object's other fields.
+func (s signs) isError() bool { return s.denied || s.reported || s.httpError }
 
 // signsOf skips the fields that isEcho accepts. That function is called only for those that would count.
 func signsOf(object *ordered.Object, isEcho func(name string, value any) bool) (s signs) {

@@ -231,6 +231,8 @@ var downloads = map[string]example{
 	"error as the CSV":  {body: "Invalid API key\n", expect: file("bytes", "/a.csv"), want: "error cause=login"},
 	"only a header":     {body: "error,rate_limit\n", expect: file("bytes", "/a.csv"), want: "complete"},
 	"bracketed header":  {body: "[id];[name]\n1;a\n", expect: file("csv", "/a"), want: "complete"},
+	"angled header":     {body: "<SKU>,<DATE>\n1,a\n", expect: file("csv", "/a"), want: "complete"},
+	"XML labeled HTML":  {body: "<form><id>1</id></form>", headers: "content-type: text/html", expect: file("xml", "/a"), want: "complete"},
 	"warning of PHP":    {body: "<br />\n<b>Warning</b>", headers: "content-type: text/html", expect: file("bytes", "/a"), want: "error web page"},
 	"wanted page":       {body: "<!DOCTYPE html><p>", expect: file("bytes", "/", "html"), want: "complete"},
 	"one JSON line":     {body: `{"id":1,"error":"jam"}` + "\n", expect: file("jsonl", "/a"), want: "complete"},
@@ -290,7 +292,8 @@ func FuzzJudge(f *testing.F) {
 				t.Errorf("%s: got %+v", e.Role, v)
 			}
 		}
-		if e.Request.Sent = r.Body; strings.HasPrefix(body, "{") && verdict.Judge(r, e).State != verdict.Complete {
+		e.Request.Sent = r.Body
+		if strings.HasPrefix(body, "{") && verdict.Judge(r, e).State != verdict.Complete {
 			t.Error("a response that equals its request has failed")
 		}
 	})
