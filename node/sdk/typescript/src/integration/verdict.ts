@@ -18,7 +18,7 @@ export interface Progress {
 }
 
 /** A response, with its body in one form. `omitted` is the number of records that were removed from `json`. */
-export type Judged = Pick<HttpResponse, "status" | "headers"> & Data;
+export type Judged = { [Field in Exclude<keyof HttpResponse, "ok" | "xml">]?: HttpResponse[Field] | undefined } & { omitted?: number };
 
 /** See Expectation in Go. */
 export interface Expectation {
