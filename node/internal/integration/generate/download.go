@@ -9,6 +9,9 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 )
 
+// fileNameMeta finds the metadata that has the name of a file or zip entry, in a path or an expression.
+var fileNameMeta = regexp.MustCompile(`\bmeta\.(file|stem|folder)\b`)
+
 // Downloads reports whether a source is a request whose response is read as a file, instead of as pages of JSON.
 func Downloads(s model.Source) bool {
 	return s.Request != nil && (cmp.Or(s.Format, "json") != "json" || s.Entries != "" || s.Probe)

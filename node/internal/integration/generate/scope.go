@@ -162,7 +162,7 @@ func (g *generator) readMeta(s scope, at string, p model.Path) operand {
 	value := operand{code: empty.code, label: p.String(), typ: "text", notation: plain}
 	fields := metaFields(g.m.Source)
 	i := slices.IndexFunc(fields, func(f model.SourceField) bool { return f.Path == value.label })
-	g.usesFileName = g.usesFileName || among(value.label, "$meta.file, $meta.stem, $meta.folder")
+	g.usesFileName = g.usesFileName || fileNameMeta.MatchString(value.label)
 	isParameter := len(p) == 3 && among(p[1].Name, "params, query") && transportOf(g.m.Source) == "http"
 	switch {
 	case i >= 0 && value.label == "$meta.date": // a sample, or a record that an earlier release has rejected, can lack it

@@ -305,6 +305,7 @@ func (g *generator) expression(s scope, at, code string) string {
 	g.noteExpression(code)
 	g.noteHeaderOfExpression(s, at, code)
 	g.usesRows = g.usesRows || strings.Contains(code, "$rows")
+	g.usesFileName = g.usesFileName || fileNameMeta.MatchString(code)
 	parameters, args := "meta: Data", "meta"
 	if len(s.variables) > 0 {
 		parameters, args = "record: Data, item: Data, meta: Data", "record, "+s.item()+", meta"
