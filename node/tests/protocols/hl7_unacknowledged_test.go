@@ -52,11 +52,11 @@ func TestHL7TargetWithoutAcknowledgements(t *testing.T) {
 	lab := newSlowReceiver(t, n)
 	messages := []string{
 		requesting("1", "NE|NE"), requesting("2", "NE|NE"), requesting("AA-3", "|"), requesting("4", "NE|NE"), requesting("5", "ER|NE"),
-		requesting("CE-6", "ER|NE"), requesting("7", "NE|ER"), requesting("CA-8", "SU|NE"),
+		requesting("CR-6", "ER|NE"), requesting("7", "NE|ER"), requesting("CA-8", "SU|NE"),
 	}
 	saveFileImport(t, n, "hl7", "{name: lab, connection: lab, queue: true, hl7: {on_no_ack: wait}}", strings.Join(messages, ""))
 	lab.expect(messages...)
-	if got := fmt.Sprintf("%+v", onlyUnresolved(t, n)); !strings.Contains(got, "rejected the message with CE") {
+	if got := fmt.Sprintf("%+v", onlyUnresolved(t, n)); !strings.Contains(got, "rejected the message with CR") {
 		t.Errorf("got %s, want the receiver's rejection", got)
 	}
 }

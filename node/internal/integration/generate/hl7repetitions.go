@@ -46,11 +46,7 @@ func (g *generator) repetitionField(at, text string) model.Path {
 	return child(list, component)
 }
 
-// repetitionPart returns the value of a repetition, or of its component. item is an element of the SDK's hl7Repetitions.
-func (g *generator) repetitionPart(item string, component model.Path) string {
-	return g.call("hl7Field", item, repetitionPath(item, component))
-}
-
+// repetitionPath returns the path of a repetition, or of its component. item is an element of the SDK's hl7Repetitions.
 func repetitionPath(item string, component model.Path) string {
 	path := item + ".$repetition"
 	if len(component) > 0 {

@@ -123,10 +123,10 @@ func (g *generator) readAll(s scope, at, text string) (operand, model.Path) {
 	}
 	switch parent, isText := g.textElement(rest, o); {
 	case isHL7 && isRepetition(p[:len(p)-len(rest)]):
-		value.code = g.repetitionPart(from, rest)
+		value.code = g.hl7Field(s, from, repetitionPath(from, rest))
 	case isHL7 && len(rest) > 0:
 		value.label = rest[0].Name
-		value.code = g.call("hl7Field", from, quote(value.label))
+		value.code = g.hl7Field(s, from, quote(value.label))
 	case isText:
 		value.code = g.call("xmlText", g.access(from, parent), quote(value.label))
 	case len(rest) == 1 && (o.added || g.isTable() && !o.optional):

@@ -58,3 +58,11 @@ func (g *generator) functionCall(s scope, v model.Value, name string, args []ope
 	retainsPadding := isText && v.Op != "length" || v.Op == "substring"
 	return g.call(object+name, codes...), addsSpaces(v) || padded && retainsPadding
 }
+
+// hl7Field returns the code that reads a field of an HL7 message.
+func (g *generator) hl7Field(s scope, from, path string) string {
+	if s.positional {
+		return g.call("hl7Field", from, path, "true")
+	}
+	return g.call("hl7Field", from, path)
+}

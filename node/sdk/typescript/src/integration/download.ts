@@ -29,7 +29,7 @@ const requestedName = ({ path = "" }: DownloadOptions): string => /([^/]*)$/.exe
 function contentOf(connection: string, { blob, headers, ok }: HttpResponse): Blob {
   const coding = ok ? headers["content-encoding"]?.toLowerCase() ?? "" : "";
   if (/\b(br|zstd|compress)\b/.test(coding)) throw apiFailure(connection, `the response is compressed with ${coding}, which is not supported; remove the Accept-Encoding header from the connection`);
-  return coding === "gzip" && blob!.size > 0 ? { ...blobs.gunzip(blob!), name: blob!.name, type: blob!.type } : blob!;
+  return blob!;
 }
 
 const labelOf = ({ type }: Blob): string | undefined => /;\s*charset="?(?!binary|utf-?8)([\w-]+)/i.exec(type)?.[1];

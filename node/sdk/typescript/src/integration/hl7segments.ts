@@ -87,7 +87,7 @@ function partText(value: Data, numbers: (string | undefined)[], decode: (text: D
 }
 
 /** Reads a whole field, or a part such as PID-5.1. The occurrence in OBX[2]-5 counts from the start of the message. */
-export function hl7Field(from: Data, path: string): string | undefined {
+export function hl7Field(from: Data, path: string, retainsSpaces = false): string | undefined {
   const [, name = "", occurrence, field] = /^(.{0,3})(?:\[([1-9]\d*)\])?(.*)$/.exec(path) ?? [];
   const segments = segmentsOf(from, path);
   const segment = occurrence ? hl7Segments({ segments }, name)[Number(occurrence) - 1] : hl7Segment(from, name);
@@ -101,7 +101,9 @@ export function hl7Field(from: Data, path: string): string | undefined {
     const decode = (text: Data): string => (typeof text === "string" ? text : hl7.get({ segments: [{ MSH: segments[0]?.MSH }, { NTE: { 3: text } }] }, "NTE-3"));
     value = partText(content, [repetition ?? (component && "1"), component, subcomponent], decode);
   }
-  return value === '""' ? undefined : value.trim() || undefined;
+  const trimmed = value.trim();
+  if (value === '""' || trimmed === "") return undefined;
+  return retainsSpaces ? value : trimmed;
 }
 
 /** Returns a copy of a message in which each segment with a name has another field. */
