@@ -149,9 +149,8 @@ func (g *generator) listPath(at, text string) model.Path {
 	if !p[len(p)-1].List {
 		p = append(p, model.Segment{List: true})
 	}
-	isSegment := g.segmentList(p) != "" && len(g.withinRow(p)) == 2
-	isField := g.repetitionField(at, p.String()) != nil
-	if o := g.resolve(at, p); !o.added && !isSegment && !isField && (g.isTable() || g.m.Source.Format == "hl7") {
+	isHL7List := g.segmentList(p) != "" && len(g.withinRow(p)) == 2 || g.repetitionField(at, p.String()) != nil
+	if o := g.resolve(at, p); !o.added && !isHL7List && (g.isTable() || g.m.Source.Format == "hl7") {
 		g.fail(at, "field_unavailable", "path", text)
 	}
 	return p
