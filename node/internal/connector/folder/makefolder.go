@@ -43,7 +43,7 @@ func makeFolder(r *os.Root, name string) error {
 
 // descend creates and opens a subfolder, and closes its parent.
 func descend(parent *os.Root, name string) (*os.Root, error) {
-	defer parent.Close()
+	defer func() { _ = parent.Close() }() // only read
 	above, err := parent.Stat(".")
 	if err != nil {
 		return nil, err

@@ -67,7 +67,6 @@ function Reading({ kind }: { kind: string }) {
   return (
     <div className="builder-grid">
       {kind === 'imap' && <Text at={['source', 'attachments']} label="builder.reading.attachments" placeholder="*.csv" />}
-        {(channel || source.request) && <EntryCharset />}
       {kind !== 'query' && <Choice at={['source', 'format']} label="builder.reading.format" group="format" values={source.request ? formats.filter((one) => one !== 'form') : formats} placeholder={t('builder.detected')} onChange={reformat} />}
       {['json', 'xml'].includes(format) && !source.query && !source.request && <RecordList />}
       {format === 'xlsx' && <Text at={['source', 'sheet']} label="builder.reading.sheet" placeholder={t('builder.reading.firstSheet')} offers={analysis?.sheets ?? []} />}
@@ -133,6 +132,7 @@ function MoreReading() {
         {isTable && <Count at={['source', 'skip_last']} label="builder.reading.skipLast" placeholder="0" />}
         {(isTable || !!source.footer) && <Text at={['source', 'footer']} label="builder.reading.footer" placeholder={t('builder.detected')} />}
         {(channel || source.request) && <Text at={['source', 'entries']} label="builder.reading.entries" placeholder="*.csv" />}
+        {(channel || source.request) && <EntryCharset />}
         <Text at={['source', 'zone']} label="builder.source.zone" placeholder="UTC" offers={zoneNames()} />
         <Choice at={['source', 'on_empty']} label="builder.reading.empty" group="empty" values={['skip', 'write', 'fail']} />
       </div>
