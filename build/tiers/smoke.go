@@ -14,7 +14,7 @@ const smokeTier testkit.Tier = "smoke"
 var smokeTests = selections{
 	{"node/tests/windows", []string{"TestWindowsNode"}},
 	{"node/tests/integration", []string{
-		"TestCases/*/*/none", "TestCases/*/*/sqlite", "TestCases/*/*/postgres", "TestTables/postgres", "TestMirror/postgres", "TestRoundTrip/postgres",
+		"TestCases/*/*/none", "TestCases/*/*/sqlite", "TestCases/*/*/postgres", "TestTables/postgres", "TestRoundTrip/postgres",
 	}},
 	{"odb/sqldb", []string{"TestServers/postgres"}},
 	{"app/desktop", []string{"TestWindow"}},

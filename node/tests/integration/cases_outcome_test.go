@@ -2,6 +2,7 @@ package integration_test
 
 import (
 	"cmp"
+	"crypto/rand"
 	"fmt"
 	"slices"
 
@@ -108,6 +109,8 @@ func (c *caseSite) awaitJob(run caseRun, isStarted func(client.Run) bool) (outco
 
 // act does what an operator does about an item of the To do list.
 func (c *caseSite) act(run caseRun) caseOutcome {
+	// If the action fails, the original message remains the one to resolve.
+	defer func(original string) { c.failure = original }(c.failure)
 	var state, failure string
 	switch run.Action {
 	case "confirm":
@@ -117,7 +120,7 @@ func (c *caseSite) act(run caseRun) caseOutcome {
 		kittest.Must(client.Call(c.t.Context(), c.API, integrations.DeclineRemoval, c.removalDecision()))(c.t)
 		state = integrations.RunDone
 	case "resend":
-		request := client.Resend{IDs: []string{c.messageToResend(run.Line)}}
+		request := client.Resend{IDs: []string{c.messageToResend(run.Line)}, Key: rand.Text()}
 		if run.Input != nil {
 			request.Input = new(c.render(*run.Input))
 		}

@@ -15,8 +15,6 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/connector/mail"
-	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire/integrations"
@@ -100,13 +98,8 @@ func (s *site) deployAccounts(replacements ...string) {
 func TestResponses(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	db := s.useDatabase("sqlite")
 	for name, test := range map[string]func(*site, *accountsAPI){
-		"resend": resendContact, "retry": retryContact, "unusable": supplyResponse, "changed": changeFirstRequest,
-		"errors": rejectErrorDocuments, "hidden": hideResponse, "each": respondPerElement, "route": routeByResponse, "soap": useSOAPResponse,
-		"memory": continueInNextFile, "mail": checkMailEarly,
-		"insert": func(s *site, api *accountsAPI) { insertNewIDs(s, api, db) },
-		"mark":   func(s *site, api *accountsAPI) { markWithNewID(s, api, db) },
+		"unusable": supplyResponse, "changed": changeFirstRequest, "errors": rejectErrorDocuments, "hidden": hideResponse, "soap": useSOAPResponse,
 	} {
 		s.sub(name, func(s *site) {
 			api := newAccountsAPI()
@@ -114,43 +107,6 @@ func TestResponses(t *testing.T) {
 			test(s, api)
 		})
 	}
-}
-
-func resendContact(s *site, api *accountsAPI) {
-	api.fail("Bob", http.StatusUnprocessableEntity)
-	api.fail("Dan", http.StatusUnprocessableEntity)
-	api.respond("Big", `{"id": 9007199254740993}`)
-	s.deployAccounts()
-	s.drop("a.csv", contactHeader+"Acme,Ann,1\nAcme,Ann,1\nBolt,Bob,2\nCore,Cy,old\nDyn,Dan,4\nBig,Eve,5\n")
-	s.done(3, 0, 3)
-	s.equal("first run", api, "[Acme Acme Bolt Dyn Big] [Ann@1 Ann@2 Eve@9007199254740993]")
-	s.equal("keys of equal records", api.distinctKeys("Ann"), 2)
-	bob, dan := s.rejected(4, "422"), s.rejected(6, "422")
-	s.rejected(5, "not a")
-
-	s.equal("unchanged resend", s.tryResend(bob, client.Resend{Key: "first"}).Outcome != "done", true)
-	api.fail("Bob", 0)
-	s.resend(bob, "")
-	s.equal("keys of one request", api.distinctKeys("Bob"), 1)
-	// The target and its response have other names, and the mapping uses a field that it did not use before.
-	s.deployAccounts("- name: account", "- name: firm", "response: account", "response: firm", "$account.id", "$firm.number")
-	s.resend(dan, `{"company":"Dyn","person":"Don","age":"4"}`)
-	s.equal("after the resends", api, "[Acme Acme Bolt Dyn Big] [Ann@1 Ann@2 Eve@9007199254740993 Bob@3 Don@N4]")
-}
-
-func retryContact(s *site, api *accountsAPI) {
-	const file = "- {name: ids, connection: out, file: {name: account-ids.csv, format: csv}, fields: [{to: id, value: $account.id}, {to: who, value: person}]}"
-	api.fail("Bob", http.StatusInternalServerError)
-	s.deployAccounts("# last", file)
-	s.drop("a.csv", contactHeader+"Acme,Ann,1\nAcme,Bob,2\nCore,Cy,3\n")
-	s.failed("500")
-	id := s.deadLetter()
-	api.fail("Bob", 0)
-	// Equal requests change places, and Cy's record has changed.
-	s.resend(id, contactHeader+"Acme,Bob,2\nAcme,Ann,1\nCore,Cyd,3\n")
-	s.equal("received", api, "[Acme Acme Core] [Ann@1 Bob@2 Cyd@3]")
-	s.equal("keys of one request", api.distinctKeys("Bob"), 1)
-	s.equal("file", s.read(s.out, "account-ids.csv"), "id,who\n2,Bob\n1,Ann\n3,Cyd\n")
 }
 
 func supplyResponse(s *site, api *accountsAPI) {
@@ -258,31 +214,6 @@ func hideResponse(s *site, api *accountsAPI) {
 	s.equal("shows the response", strings.Contains(shown, "classified"), false)
 }
 
-func respondPerElement(s *site, api *accountsAPI) {
-	api.fail("Cy", http.StatusUnprocessableEntity)
-	const each = "each: '$rows[]'\n    when: {field: '$rows[].age', is: not_equal, value: '0'}\n    "
-	s.deployAccounts("order: listed", "order: listed\nsteps: [{group: {by: company}}]",
-		"response: account", each+"response: account", "value: company}", "value: {template: 'of {$rows[].person}'}}",
-		"- name: contact\n    ", "- name: contact\n    "+each, "$account.id", "'$rows[].$account.id'", "value: person", "value: '$rows[].person'",
-		"value: age", "value: '$rows[].age'")
-	s.drop("a.csv", contactHeader+"Acme,Ann,1\nAcme,Bob,0\nAcme,Cy,3\nDyn,Dan,0\n")
-	s.done(0, 1, 3)
-	api.fail("Cy", 0)
-	s.resend(s.rejections()[0].ID, "")
-	s.equal("received", api, "[of Ann of Cy] [Ann@1 Cy@2]")
-}
-
-func routeByResponse(s *site, api *accountsAPI) {
-	const rest = "- {name: rest, otherwise: true, connection: out, file: {name: 'account-{$account.number}.json', format: json, per: record}, unchanged: true}"
-	const first = "- {name: all, connection: out, file: {name: all-accounts.csv, format: csv}, fields: [{to: company, value: company}]}"
-	s.deployAccounts("# between", first, "- name: contact", "- name: contact\n    when: {field: $account.number, is: equal, value: N1}", "# last", rest)
-	s.drop("a.csv", contactHeader+"Acme,Ann,1\nBolt,Bob,old\n")
-	s.done(2, 0, 0)
-	s.equal("received", api, "[Acme Bolt] [Ann@1]")
-	s.equal("files", s.files("account-N*"), "[account-N2.json]")
-	s.equal("file", gjson.Get(s.read(s.out, "account-N2.json"), "@ugly").Raw, `{"company":"Bolt","person":"Bob","age":"old"}`)
-}
-
 func useSOAPResponse(s *site, api *accountsAPI) {
 	const envelope = `<e:Envelope xmlns:e="http://schemas.xmlsoap.org/soap/envelope/"><e:Body><s:ReserveResponse xmlns:s="urn:stock"><total>T%d</total></s:ReserveResponse></e:Body></e:Envelope>`
 	var calls atomic.Int64
@@ -306,76 +237,6 @@ func useSOAPResponse(s *site, api *accountsAPI) {
 	s.deployAccounts("# between", strings.Replace(reserve, "Reserve}", "Reserve, error_response: accept}", 1))
 	s.drop("c.csv", contactHeader+"Dyn,Dan,1\n")
 	s.done(1, 0, 0)
-}
-
-func continueInNextFile(s *site, api *accountsAPI) {
-	api.fail("Bob", http.StatusUnprocessableEntity)
-	s.deployAccounts("order: listed", "order: listed\nsteps: [{changed: {key: [person]}}]")
-	s.drop("a.csv", contactHeader+"Acme,Ann,1\nBolt,Bob,2\n")
-	s.done(1, 0, 1)
-	api.fail("Bob", 0)
-	s.drop("b.csv", contactHeader+"Acme,Ann,1\nBolt,Bob,2\n")
-	s.done(1, 1, 0)
-	s.equal("received", api, "[Acme Bolt] [Ann@1 Bob@2]")
-}
-
-func checkMailEarly(s *site, api *accountsAPI) {
-	var subjects atomic.Value
-	server := mailtest.NewSMTP(s.t, mailtest.SMTPOptions{Deliver: func(r mailtest.Received) error {
-		m, err := mail.Parse(r.Raw, "utf-8", 1<<20)
-		if err == nil {
-			before, _ := subjects.Load().(string)
-			subjects.Store(before + m.Subject + ";")
-		}
-		return err
-	}})
-	s.connect("smtp", "type: smtp, host: 127.0.0.1, port: %d, tls: {mode: none}, smtp: {from: node@example.com}", server.Port)
-	s.deployAccounts("# last", "- {name: mail, connection: smtp, mail: {to: '{person}', cc: '{$account.number}@example.com', subject: 'Account {$account.id}'}}")
-	s.drop("a.csv", contactHeader+"Acme,nobody,1\nBolt,bob@example.com,2\n")
-	s.done(1, 0, 1)
-	s.equal("received", api, "[Bolt] [bob@example.com@1]")
-	s.equal("subjects", subjects.Load(), "Account 1;")
-}
-
-// The rows are equal, and stay two rows in a retry and a resend.
-func insertNewIDs(s *site, api *accountsAPI, db database) {
-	const log = "- {name: log, connection: db, sql: {driver: sqlite, table: created, mode: insert, create: true}, fields: [{to: status, value: $account.$status}]}"
-	api.fail("Bob", http.StatusInternalServerError)
-	s.deployAccounts("# between", log)
-	s.drop("a.csv", contactHeader+"Acme,Ann,1\nBolt,Bob,2\n")
-	s.failed("500")
-	id := s.deadLetter()
-	api.fail("Bob", http.StatusUnprocessableEntity)
-	s.resend(id, "")
-	s.done(1, 0, 1)
-	s.resend(s.rejected(3, "422"), `{"company":"Bolt","person":"Bo","age":"2"}`)
-	s.equal("received", api, "[Acme Bolt] [Ann@1 Bo@2]")
-	s.hasRows(db, "SELECT status FROM created", "200", "200")
-}
-
-func markWithNewID(s *site, api *accountsAPI, db database) {
-	const mark = "- {name: mark, connection: db, sql: {driver: sqlite, table: leads, mode: update, key: id}, " +
-		"fields: [{to: id, value: id, type: integer}, {to: crm, value: $account.id, retain: true}]}"
-	s.exec(db, "CREATE TABLE leads (id integer PRIMARY KEY, company text, person text, age integer DEFAULT 1, crm text)",
-		"INSERT INTO leads (company, person) VALUES ('Acme', 'Ann'), ('Acme', 'Bob'), ('Core', 'Cy')")
-	api.fail("Bob", http.StatusInternalServerError)
-	api.fail("Cy", http.StatusUnprocessableEntity)
-	s.deployAccounts("channel:", "job: {at: '2099-01-01 00:00', retries: 0} #", "# last", mark,
-		"format: csv\n", "query: {connection: db, sql: 'SELECT id, company, person, age FROM leads WHERE crm IS NULL ORDER BY id'}\n")
-	s.failJob("500")
-	api.fail("Bob", 0)
-	s.resend(s.failedRun(), "")
-	s.done(2, 0, 1)
-	s.hasRows(db, "SELECT crm FROM leads WHERE crm IS NOT NULL ORDER BY id", "1", "2")
-	// Later runs read the rejected row again, but its account exists.
-	s.runJob()
-	s.done(0, 0, 1)
-	api.fail("Cy", 0)
-	s.runJob()
-	s.done(1, 0, 0)
-	s.hasRows(db, "SELECT crm FROM leads ORDER BY id", "1", "2", "3")
-	s.equal("received", api, "[Acme Acme Core] [Ann@1 Bob@2 Cy@3]")
-	s.equal("keys of one request", api.distinctKeys("Cy"), 1)
 }
 
 func TestKilledBetweenRequests(t *testing.T) {

@@ -153,15 +153,6 @@ func (s *site) drop(name, content string) {
 	s.must(os.Rename(hidden, filepath.Join(s.in, name)))
 }
 
-// awaitFailedFile waits until the last attempt at a file has failed.
-func (s *site) awaitFailedFile(name string) {
-	s.t.Helper()
-	testkit.Succeeds(s.t, func() error {
-		_, err := os.Stat(filepath.Join(s.in, "failed", name))
-		return err
-	})
-}
-
 func (s *site) post(body string) {
 	s.t.Helper()
 	if got := s.Do(http.MethodPost, "/"+s.name, body, "Content-Type", "application/json"); got.Status != http.StatusAccepted {

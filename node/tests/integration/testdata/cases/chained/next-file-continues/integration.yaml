@@ -1,0 +1,20 @@
+version: 1
+name: accounts
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+order: listed
+steps: [{changed: {key: [person]}}]
+targets:
+  - name: account
+    connection: api
+    http: {method: POST, path: /accounts, error_response: reject}
+    response: account
+    fields: [{to: json.name, value: company}]
+  - name: contact
+    connection: api
+    http: {method: POST, path: '/accounts/{account}/contacts', error_response: reject}
+    fields:
+      - {to: params.account, value: $account.id}
+      - {to: json.name, value: person}
+      - {to: json.age, value: age, type: integer}

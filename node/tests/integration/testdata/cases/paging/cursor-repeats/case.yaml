@@ -1,0 +1,8 @@
+about: The API ignores the cursor. Nothing is written.
+databases: sqlite
+setup: CREATE TABLE items (id integer PRIMARY KEY, total integer)
+runs:
+  - replies:
+      - {request: "GET /items?shop=a%26b", body: '{"items":[{"id":0,"total":5},{"id":1,"total":5}],"meta":{"total":5},"next":{"cursor":2}}'}
+      - {request: "GET /items?c=2&shop=a%26b", body: '{"items":[{"id":0,"total":5},{"id":1,"total":5}],"meta":{"total":5},"next":{"cursor":2}}'}
+    error: "page 2 repeats"

@@ -1,0 +1,9 @@
+about: The list has more than max_pages. Nothing is written.
+databases: sqlite
+setup: CREATE TABLE items (id integer PRIMARY KEY, total integer)
+runs:
+  - replies:
+      - {request: "GET /items?page=1&shop=a%26b", body: '{"items":[{"id":0,"total":5},{"id":1,"total":5}],"meta":{"total":5}}'}
+      - {request: "GET /items?page=2&shop=a%26b", body: '{"items":[{"id":2,"total":5},{"id":3,"total":5}],"meta":{"total":5}}'}
+      - {request: "GET /items?page=3&shop=a%26b", body: '{"items":[{"id":4,"total":5}],"meta":{"total":5}}'}
+    error: "more than 2 pages"

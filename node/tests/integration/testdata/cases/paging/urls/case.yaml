@@ -1,0 +1,18 @@
+about: The URL of the next page is followed.
+databases: sqlite
+setup: CREATE TABLE items (id integer PRIMARY KEY, total integer)
+runs:
+  - replies:
+      - {request: "GET /items?shop=a%26b", body: '{"items":[{"id":0,"total":5},{"id":1,"total":5}],"meta":{"total":5},"next":{"url":"${api}/items?offset=2&shop=a%26b"}}'}
+      - {request: "GET /items?offset=2&shop=a%26b", body: '{"items":[{"id":2,"total":5},{"id":3,"total":5}],"meta":{"total":5},"next":{"url":"${api}/items?offset=4&shop=a%26b"}}'}
+      - {request: "GET /items?offset=4&shop=a%26b", body: '{"items":[{"id":4,"total":5}],"meta":{"total":5},"next":{}}'}
+    counts: {written: 5}
+    rows:
+      items: [[0, 5], [1, 5], [2, 5], [3, 5], [4, 5]]
+  - replies:
+      - {request: "GET /items?shop=a%26b", body: '{"items":[{"id":0,"total":6},{"id":1,"total":6}],"meta":{"total":6},"next":{"url":"${api}/items?offset=2&shop=a%26b"}}'}
+      - {request: "GET /items?offset=2&shop=a%26b", body: '{"items":[{"id":2,"total":6},{"id":3,"total":6}],"meta":{"total":6},"next":{"url":"${api}/items?offset=4&shop=a%26b"}}'}
+      - {request: "GET /items?offset=4&shop=a%26b", body: '{"items":[{"id":4,"total":6},{"id":5,"total":6}],"meta":{"total":6},"next":{}}'}
+    counts: {written: 6}
+    rows:
+      items: [[0, 6], [1, 6], [2, 6], [3, 6], [4, 6], [5, 6]]
