@@ -27,6 +27,9 @@ export interface TableColumn {
   required?: boolean;
 }
 
+/** Returns further arguments of COALESCE for a missing value. `valueOf` returns the SQL of another column's value. */
+export type Fallback = (valueOf: (column: TableColumn) => string) => string;
+
 export const quoteName = (name: string, driver: string): string =>
   driver === "mysql" ? `\`${name.replaceAll("`", "``")}\`` : `"${name.replaceAll('"', '""')}"`;
 
@@ -103,20 +106,24 @@ export class Statements {
     return { table: { schema, name: table, columns: this.#columns.map(({ name }) => name), key: key.map(({ name }) => name) } };
   }
 
-  insert(): string {
+  insert(fallbacks?: ReadonlyMap<TableColumn, Fallback>): string {
     if (this.#columns.length === 0 && this.#driver !== "mysql") return `INSERT INTO ${this.#table} DEFAULT VALUES`;
-    return `INSERT INTO ${this.#table} (${this.#names(this.#columns)}) VALUES (${this.#columns.map((c) => this.#value(c)).join(", ")})`;
+    const values = this.#columns.map((c) => {
+      const fallback = fallbacks?.get(c)?.((other) => this.#value(other));
+      return fallback === undefined ? this.#value(c) : `COALESCE(${this.#value(c)}, ${fallback})`;
+    });
+    return `INSERT INTO ${this.#table} (${this.#names(this.#columns)}) VALUES (${values.join(", ")})`;
   }
 
   /** In the `coalesced` columns, NULL leaves the stored value unchanged. */
-  upsert(coalesced: readonly TableColumn[] = []): string {
+  upsert(coalesced: readonly TableColumn[] = [], fallbacks?: ReadonlyMap<TableColumn, Fallback>): string {
     const changes = (proposed: (name: string) => string): string[] => this.#others.map((c) => {
       const name = this.#name(c);
       return `${name} = ${coalesced.includes(c) ? `COALESCE(${proposed(name)}, ${this.#table}.${name})` : proposed(name)}`;
     });
     if (this.#driver !== "mysql") {
       const action = this.#others.length > 0 ? `UPDATE SET ${changes((name) => `excluded.${name}`).join(", ")}` : "NOTHING";
-      return `${this.insert()} ON CONFLICT (${this.#names(this.#key)}) DO ${action}`;
+      return `${this.insert(fallbacks)} ON CONFLICT (${this.#names(this.#key)}) DO ${action}`;
     }
     // MySQL updates the row that conflicts in any unique index. The subquery fails if that row has another key.
     const key = this.#key.map((c) => this.#name(c));

@@ -70,11 +70,11 @@ function update(tx: SqlExecutor, options: TableOptions, statements: Statements, 
 }
 
 /** Writes the given columns of rows. */
-function columnWriter(options: TableOptions, columns: readonly TableColumn[], { coalesced, insertable } = noOmissions): Write {
+function columnWriter(options: TableOptions, columns: readonly TableColumn[], { coalesced, insertable, fallbacks } = noOmissions): Write {
   const statements = new Statements(options, columns, options.key ?? []);
   if (options.mode === "update") return (tx, rows) => { update(tx, options, statements, rows, coalesced); };
   const upsert = options.mode === "upsert" || options.mode === "mirror";
-  const sql = upsert ? statements.upsert(coalesced) : statements.insert();
+  const sql = upsert ? statements.upsert(coalesced, new Map([...fallbacks ?? []].filter(([column]) => coalesced.includes(column)))) : statements.insert();
   const combining = statements.combining(upsert ? "upsert" : "insert");
   const omitted = options.columns.filter((column) => !columns.includes(column));
   const areParameters = omitted.length === 0 && statements.plainNames && !coalesced.some(({ optional }) => optional);
@@ -133,9 +133,11 @@ function planOfOmitting(options: TableOptions, rows: Data[], omitted: readonly T
   const coalesced = omitted.filter((c) => omissions.coalesced.includes(c) && !(c.optional === true && hasValue(rows, c.name, null)));
   const others = omitted.filter((c) => !coalesced.includes(c));
   const { groups, isReordered } = others.length === 0 ? { groups: [rows], isReordered: false } : groupByEmpty(rows, others, key);
+  // A fallback uses the key, and the node expects the parameters in the order of the columns.
+  const keyFirst = [...columns].sort((a, b) => Number(key.includes(b.name)) - Number(key.includes(a.name)));
   const write: Plan["write"] = (tx) => {
     for (const alike of groups) {
-      const given = columns.filter((c) => !others.includes(c) || alike[0][c.name] !== omissionOf(c));
+      const given = (omissions.fallbacks?.size ? keyFirst : columns).filter((c) => !others.includes(c) || alike[0][c.name] !== omissionOf(c));
       columnWriter(options, given, { ...omissions, coalesced })(tx, alike);
     }
   };
@@ -218,7 +220,7 @@ export function toTable(options: TableOptions): Writer {
     name: options,
     key: columns.filter(({ name }) => key.includes(name)),
     canUndo: (tx) => (isTransactional ??= driver !== "mysql" || engineReachOf(tx, options) === "none"),
-    omissions: (tx) => (omissions ??= omissionsOf(tx, options, columns, mode === "update")),
+    omissions: (tx) => (omissions ??= omissionsOf(tx, options, columns, key, mode)),
   };
   const writer: Writer = {
     kind: "table",
