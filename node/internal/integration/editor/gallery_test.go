@@ -20,8 +20,8 @@ func TestNewIntegrationsHaveTheListedOrder(t *testing.T) {
 
 // A setting that only makes a new integration safe belongs into the default, which also applies to a handwritten one.
 func TestGalleryHasNoSafetyPresets(t *testing.T) {
-	safety := regexp.MustCompile(`"(on_invalid|for|if_exists|ignore_case|exact|max_removed|on_missing|on_several|on_reject|on_no_ack|` +
-		`lost|overlap|attempts|oldest_first|settle|buffer|wait_throttled|final_ae|confirm_timeout)":`)
+	safety := regexp.MustCompile(`"(on_invalid|on_empty|error_response|retain|for|if_exists|ignore_case|exact|max_removed|on_missing|on_several|` +
+		`on_reject|on_no_ack|lost|overlap|attempts|oldest_first|settle|buffer|wait_throttled|final_ae|confirm_timeout)":`)
 	gallery := Gallery("new", "UTC", "127.0.0.1:2575")
 	for _, starter := range slices.Concat(gallery.Items, gallery.Sources, gallery.Targets) {
 		if found := safety.FindAllString(string(toJSON(starter)), -1); found != nil {
