@@ -35,7 +35,9 @@ func changesOffset(zone string) bool {
 // onInvalid returns the effective setting. The recipient of a scheduled report cannot tell that it lacks a record.
 func (g *generator) onInvalid() string {
 	chosen := g.choice("on_invalid", g.m.OnInvalid, "reject, fail")
-	if s := g.m.Source; chosen == "" && (s.Query != nil || s.Request != nil || s.QueryRows) && slices.ContainsFunc(g.m.Targets, writesPerRun) {
+	s := g.m.Source
+	isFetched := s.Query != nil || s.Request != nil || s.QueryRows
+	if chosen == "" && isFetched && slices.ContainsFunc(g.m.Targets, writesPerRun) {
 		return "fail"
 	}
 	return chosen
