@@ -25,7 +25,7 @@ func TestKilledMidway(t *testing.T) {
 		},
 		"job": func(s *site, db database) {
 			s.exec(db, "CREATE TABLE source (id integer)", "INSERT INTO source VALUES "+numbered(2100, "(%d)", ","))
-			s.deploy("killed", "channel:", "job: {at: '2099-01-01 00:00', backoff: 1s} #", "format: csv\n", "query: {connection: db, sql: SELECT id FROM source}\n")
+			s.deploy("killed", "targets:", "on_invalid: reject\ntargets:", "channel:", "job: {at: '2099-01-01 00:00', backoff: 1s} #", "format: csv\n", "query: {connection: db, sql: SELECT id FROM source}\n")
 			s.runJob()
 		},
 	} {
