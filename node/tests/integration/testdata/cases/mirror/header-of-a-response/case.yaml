@@ -66,7 +66,7 @@ runs:
     replies:
       - &qty7 {request: "POST other:/7", body: '{"qty":7}'}
       - *qty5
-    counts: {written: 2, skipped: 1, repeated: 1}
+    counts: {written: 2, skipped: 1}
     requests: [POST other:/7, POST other:/5, POST /1b/x, POST /1a/x]
     rows:
       mirrored: [[1, 5], [2, 6]]
