@@ -71,7 +71,7 @@ func hl7Set(_ context.Context, a *arguments) (any, error) {
 }
 
 func hl7Bytes(_ context.Context, a *arguments) (any, error) {
-	m, declares := a.hl7Message(hl7.Parse), a.flag("declare_charset", false)
+	m, declares := a.hl7Message(hl7.Parse), a.flag("declareCharset", false)
 	if err := a.done(); err != nil {
 		return nil, err
 	}

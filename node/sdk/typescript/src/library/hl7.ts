@@ -75,7 +75,7 @@ export const hl7 = {
       /** Names the character set in MSH-18, if that is empty and the message is not ASCII. */
       declareCharset?: boolean;
     } = {},
-  ): { base64: string } => ({ base64: host<string>("hl7.bytes", { message, ...(options.declareCharset && { declare_charset: true }) }) }),
+  ): { base64: string } => ({ base64: host<string>("hl7.bytes", { message, ...options }) }),
 
   /** Returns the message as text, with every string escaped and a CR after each segment. */
   format: (message: Hl7Message): string => hostFormat<string>("hl7.format", { message }),
