@@ -45,12 +45,12 @@ func TestFileThatDiffersFromTheSample(t *testing.T) {
 		base := b.save(t, m, "")
 		b.expect(t, m, sample, "", "1|a@example.com|Bonn")
 		b.expect(t, m, `[{"id":"1","eMail":"b@example.com","address":"Ulm"}]`, "email, address.city", "1|a@example.com|Bonn")
-		m.Source.Fields[1].Optional, m.Targets[0].Fields[1].Retain = true, true
+		m.Source.Fields[1].Optional = true
 		base = b.save(t, m, base)
-		b.expect(t, m, `[{"id":"1","address":{"city":null}}]`, "", "1|a@example.com|Bonn") // as proposed, nothing is erased
+		b.expect(t, m, `[{"id":"1","address":{"city":""}}]`, "", "1|a@example.com|Bonn") // by default, only a null erases
 		m.Targets[0].SQL.OnEmpty = "erase"
 		b.save(t, m, base)
-		b.expect(t, m, `[{"id":"1","address":{"city":null}}]`, "", "1|a@example.com|")
+		b.expect(t, m, `[{"id":"1","address":{"city":""}}]`, "", "1|a@example.com|")
 	})
 
 	t.Run("error document and repeated element", func(t *testing.T) {

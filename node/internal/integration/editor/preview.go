@@ -110,7 +110,7 @@ func readingContent(source model.Source) model.Source {
 		source.Format = cmp.Or(source.Format, "json")
 	}
 	if source.Query != nil || source.Request != nil {
-		source.QueryRows = source.Query != nil
+		source.QueryRows, source.PastedQuery = source.Query != nil, source.Query
 		source.Query, source.Request, source.Format = nil, nil, "json"
 	}
 	return source

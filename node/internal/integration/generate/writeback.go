@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"reflect"
 	"regexp"
 	"slices"
@@ -55,10 +56,11 @@ func WritesBack(m model.Model, t model.Target) bool { return len(namesInQuery(m.
 // omitCopiesBack unmaps the columns that would only get the value that the query has read from them, because writing
 // that undoes what others have changed meanwhile. A target that writes nothing else is left as it is.
 func (g *generator) omitCopiesBack(t *target) {
-	if !t.updatesRows() || !WritesBack(g.m, t.Target) {
+	query := cmp.Or(g.m.Source.Query, g.m.Source.PastedQuery)
+	if !t.updatesRows() || len(namesInQuery(query, t.Target)) == 0 {
 		return
 	}
-	selects := selectedColumns(plainSQL(g.m.Source.Query), t.SQL)
+	selects := selectedColumns(plainSQL(query), t.SQL)
 	isKey := func(f field) bool { return slices.Contains(t.SQL.Key, f.path[0].Name) }
 	changes := func(f field) bool { return f.isMapped() && !(isCopy(f) && selects(f.path[0].Name)) }
 	changesKey := func(f field) bool { return isKey(f) && changes(f) }

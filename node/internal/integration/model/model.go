@@ -62,6 +62,8 @@ type Source struct {
 
 	QueryRows bool `json:"-"` // a preview reads pasted rows instead of running the query
 	Probe     bool `json:"-"` // a preview returns the request's response as it is, so that its format can be detected
+
+	PastedQuery *Query `json:"-"` // the query for which those pasted rows stand
 }
 
 // SourceField is a value in the records.
