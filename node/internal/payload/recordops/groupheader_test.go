@@ -10,11 +10,19 @@ import (
 // The model knows the meaning of each spelling. A group has the first meaning, and is rejected at the first other one.
 func TestHeaderAgreesWithModel(t *testing.T) {
 	spellings := []struct{ member, meaning string }{
-		{`{}`, ""}, {`{"a":null}`, ""}, {`{"a":{"b":" "}}`, ""}, {`{"a":{"b":null,"c":3}}`, ""},
-		{`{"a":{"b":1}}`, "1"}, {`{"a":{"b":" 1,0"}}`, "1"}, {`{"a":{"b":{"@unit":"kg","#text":"1"}}}`, "1"},
-		{`{"a":{"b":1.5}}`, "1.5"}, {`{"a":{"b":"1,50"}}`, "1.5"},
-		{`{"a":{"b":"n/a"}}`, "n/a"}, {`{"a":{"b":"n/a "}}`, "n/a"},
-		{`{"a":{"b":[{"x":1,"y":2}]}}`, "list"}, {`{"a":{"b":[{"y":2,"x":1}]}}`, "list"},
+		{`{}`, ""},
+		{`{"a":null}`, ""},
+		{`{"a":{"b":" "}}`, ""},
+		{`{"a":{"b":null,"c":3}}`, ""},
+		{`{"a":{"b":1}}`, "1"},
+		{`{"a":{"b":" 1,0"}}`, "1"},
+		{`{"a":{"b":{"@unit":"kg","#text":"1"}}}`, "1"},
+		{`{"a":{"b":1.5}}`, "1.5"},
+		{`{"a":{"b":"1,50"}}`, "1.5"},
+		{`{"a":{"b":"n/a"}}`, "n/a"},
+		{`{"a":{"b":"n/a "}}`, "n/a"},
+		{`{"a":{"b":[{"x":1,"y":2}]}}`, "list"},
+		{`{"a":{"b":[{"y":2,"x":1}]}}`, "list"},
 	}
 	converter := json.RawMessage(`{"name":"toDecimal","options":{"decimal":"comma"}}`)
 	h, err := newHeader([]headerField{{Path: []string{"a", "b"}, Type: "decimal", Converter: converter}})
