@@ -196,7 +196,11 @@ func (v *envelope) progress(before Progress) Progress {
 		return before
 	}
 	totals := slices.DeleteFunc(v.totals(), func(t Total) bool { return t.Value <= t.Read })
-	return Progress{Records: before.Records + max(v.size, 1), Pages: before.Pages + 1, Totals: totals}
+	now := Progress{Records: before.Records + max(v.size, 1), Pages: before.Pages + 1, Totals: totals}
+	now.Reached = slices.ContainsFunc(totals, func(t Total) bool {
+		return t.OfPages && t.Value == now.Pages || !t.OfPages && t.Value == now.Records
+	})
+	return now
 }
 
 // change returns the evidence that the list has changed since the previous page. Without a mirror, that matters only

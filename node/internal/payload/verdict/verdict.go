@@ -72,6 +72,9 @@ type Progress struct {
 	Records int     `json:"records"`
 	Pages   int     `json:"pages"`
 	Totals  []Total `json:"totals,omitempty"` // of the last page with records
+
+	// Reached is set if the pages have exactly one of those totals, so a page that repeats is the end of the list.
+	Reached bool `json:"reached,omitempty"`
 }
 
 // Total is a number of records or pages that a response announces.

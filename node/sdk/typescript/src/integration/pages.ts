@@ -69,7 +69,7 @@ class Pager {
         return hasList || this.#count === 0 ? this.#end("the next page is empty", verdict.more) : this.#confirmEnd("the next page has no list", start, later, verdict.more);
       }
       if (this.#repeats(records)) {
-        if (records.length < longest) return this.#end("the last page is repeated", this.#more);
+        if (records.length < longest || this.#read.reached) return this.#end("the last page is repeated", this.#more);
         throw this.#repetition();
       }
       yield this.#counted(page);

@@ -14,6 +14,8 @@ const maxPause = 300;
 export interface Progress {
   records: number;
   pages: number;
+  /** The pages have the total that the API states. */
+  reached?: boolean;
   totals?: unknown[];
 }
 
