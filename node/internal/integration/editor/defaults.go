@@ -80,3 +80,14 @@ func retainNotation(source model.Source, output *model.Output, fields []model.Fi
 		}
 	}
 }
+
+// retainText makes a new table copy a database's text unchanged. An existing table gets trimmed text, because the
+// padded values of a CHAR column would not match its keys.
+func retainText(source model.Source, t *model.Target, fields []model.Field) {
+	if t.SQL == nil || source.Query == nil && source.Channel["transport"] != "sql" {
+		return
+	}
+	for i, f := range fields {
+		fields[i].Exact = f.Type == "text"
+	}
+}

@@ -56,6 +56,16 @@ func TestOptionalFieldGetsNoPreset(t *testing.T) {
 	}
 }
 
+func TestCopyOfDatabaseIsExact(t *testing.T) {
+	for source, want := range map[string]bool{"query: {connection: db, sql: SELECT 1}": true, "channel: {transport: sql}": true, "format: csv": false} {
+		m := parseModel(t, "{source: {"+source+", fields: [a, {path: b, type: date}]}, targets: [{sql: {driver: sqlite, create: true, mode: insert}}]}")
+		out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Target: new(0), Model: m})
+		if fields := out.Model.Targets[0].Fields; err != nil || len(fields) != 2 || fields[0].Exact != want || fields[1].Exact {
+			t.Errorf("%s: got %+v, %v; want exact to be %t for the text, and false for the date", source, fields, err, want)
+		}
+	}
+}
+
 func TestRepairRenamedListWithOneElement(t *testing.T) {
 	m := parseModel(t, `{source: {format: xml, fields: [i.no, 'i.line[].qty', 'i.line[].sku', {path: 'i.line[].note', optional: true}]},
   targets: [{file: {format: csv}, each: 'i.line[]', fields: [{to: n, value: i.no}, {to: q, value: 'i.line[].qty'}, {to: s, value: 'i.line[].sku'}]}]}`)

@@ -197,6 +197,7 @@ func (d *describer) derivedFields(t *model.Target, source []model.SourceField, i
 	derived := propose.FromSource(source, t.Each, !isFlat(t))
 	retainNotation(d.out.Model.Source, output, derived, isNew)
 	derived = withoutGroupValues(output, derived, d.groupBy())
+	retainText(d.out.Model.Source, t, derived)
 	for _, f := range derived {
 		f.To = prefix + f.To
 		used := slices.ContainsFunc(fields, func(old model.Field) bool { return old.To == f.To || isMapped(old) && old.Value.From == f.Value.From })
