@@ -4,7 +4,8 @@ import type { IntegrationSummary, Rollout, RolloutTarget, TodoItem } from '../..
 import { type Key, optionalText, t } from '../../text'
 import { receiverOf } from '../health/listed'
 
-export function titleOf({ kind, reason, subject, count }: TodoItem, integrations: readonly IntegrationSummary[] = []): string {
+export function titleOf({ kind, reason, subject, count, setting }: TodoItem, integrations: readonly IntegrationSummary[] = []): string {
+  if (setting?.integrations) return t('todo.title.integrationUpgrade', { name: setting.integrations[0] ?? subject, n: count })
   const name = receiverOf({ kind: 'service', name: subject }, integrations) ?? subject
   const key = kind === 'paused' ? `todo.title.paused.${reason}` : `todo.title.${kind}`
   return t(optionalText(key) === undefined ? 'todo.title.other' : key as Key, { name, n: count })

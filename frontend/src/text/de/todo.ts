@@ -140,6 +140,7 @@ export const todo = {
   'todo.title.changed_input': '{name}: Die Eingabe hat sich geändert',
   'todo.title.failed_messages': { one: '{name}: {n} fehlgeschlagene Nachricht', other: '{name}: {n} fehlgeschlagene Nachrichten' },
   'todo.title.failed_runs': { one: '{name}: {n} fehlgeschlagener Lauf', other: '{name}: {n} fehlgeschlagene Läufe' },
+  'todo.title.integrationUpgrade': { one: 'Integration {name} nach dem Upgrade prüfen', other: '{n} Integrationen nach dem Upgrade prüfen' },
   'todo.title.job_run': { one: 'Job {name}: {n} Lauf mit unbekanntem Ausgang', other: 'Job {name}: {n} Läufe mit unbekanntem Ausgang' },
   'todo.title.join_request': '{name} möchte dem Cluster beitreten',
   'todo.title.not_removed': '{name} hat keine Zeilen entfernt',

@@ -139,6 +139,7 @@ export const todo = {
   'todo.title.changed_input': '{name}: the input has changed',
   'todo.title.failed_messages': { one: '{name}: {n} failed message', other: '{name}: {n} failed messages' },
   'todo.title.failed_runs': { one: '{name}: {n} failed run', other: '{name}: {n} failed runs' },
+  'todo.title.integrationUpgrade': { one: 'Review the integration {name} after the upgrade', other: 'Review {n} integrations after the upgrade' },
   'todo.title.job_run': { one: 'Job {name}: {n} run with an unknown outcome', other: 'Job {name}: {n} runs with an unknown outcome' },
   'todo.title.join_request': '{name} asks to join the cluster',
   'todo.title.not_removed': '{name} has removed no rows',
