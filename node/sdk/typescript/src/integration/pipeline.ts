@@ -82,11 +82,27 @@ export class Pipeline {
     }
     for (const index of totals) {
       const item = items[index];
-      if (item) Object.assign(item, { isTotal: true, problem: problemOf(new Invalid(totalsRow), "source", item.line) });
+      if (item && !this.isFilteredOut(item)) Object.assign(item, { isTotal: true, problem: problemOf(new Invalid(totalsRow), "source", item.line) });
     }
     this.hasTotals = totals.length > 0;
     this.read += items.length;
     return items;
+  }
+
+  /** Whether one of the leading steps that only compute will skip an item. */
+  private isFilteredOut(item: Item): boolean {
+    if (item.problem) return false;
+    let { record } = item;
+    try {
+      for (const [i, step] of (this.integration.steps ?? []).entries()) {
+        if (!("replay" in step) || step.replay !== "computes") break;
+        record = this.transforms[i]!(record, this.metaOf(item));
+        if (record === undefined) return true;
+      }
+    } catch (error) {
+      if (!(error instanceof Invalid)) throw error;
+    }
+    return false;
   }
 
   /** Returns the items that are mapped, skipped or invalid. The others wait for `groups`. */
