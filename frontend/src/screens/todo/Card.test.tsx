@@ -122,5 +122,5 @@ it.each([
   await act(async () => root.render(<QueryClientProvider client={new QueryClient()}><MantineProvider env="test">{card}</MantineProvider></QueryClientProvider>))
   expect(box.textContent).toContain(text)
   for (const button of box.querySelectorAll('button')) act(() => button.click())
-  expect(start.mock.calls).toEqual(verbs.map((verb) => [{ type: 'setting', cluster, kind: 'channel', definition: 'inbox', reason, verb }]))
+  expect(start.mock.calls).toEqual(verbs.map((verb) => [{ type: 'setting', cluster, kind: 'channel', definition: 'inbox', integrations: setting.integrations, reason, verb }]))
 })

@@ -10,7 +10,7 @@ import type { Task } from './task'
 
 type Props = Extract<Task, { type: 'setting' }> & { onClose: () => void }
 
-export function ReviewSetting({ cluster, kind, definition: name, reason, verb, onClose }: Props): ReactNode {
+export function ReviewSetting({ cluster, kind, definition: name, integrations, reason, verb, onClose }: Props): ReactNode {
   const queries = useQueryClient()
   const review = useMutation({
     mutationFn: () => api.reviewSetting(cluster.id, { kind, name, body: { adopt: verb === 'adopt' } }),
@@ -18,7 +18,7 @@ export function ReviewSetting({ cluster, kind, definition: name, reason, verb, o
   })
   return (
     <Confirm
-      calm title={t(`todo.setting.${verb}.title`, { name })} action={t(`todo.setting.${verb}`)} busy={review.isPending}
+      calm title={t(`todo.setting.${verb}.title`, { name: integrations?.join(', ') ?? name })} action={t(`todo.setting.${verb}`)} busy={review.isPending}
       aside={<CopyCommand cluster={cluster} words={['review', kind, name, `--${verb}`]} />}
       onConfirm={() => review.mutate(undefined, { onSuccess: onClose })} onClose={onClose}
     >

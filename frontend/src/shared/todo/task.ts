@@ -23,6 +23,6 @@ export type Task = { cluster: Cluster } & (
   | { type: 'removal'; integration: string; removal: NonNullable<TodoItem['removal']>; verb: 'confirm' | 'decline' }
   | { type: 'jobRun'; job: string; run: TodoJobRun; verb: 'retry' | 'dismiss' }
   | { type: 'position'; channel: string; position: NonNullable<TodoItem['position']>; from: 'start' | 'saved' }
-  | { type: 'setting'; kind: string; definition: string; reason: string; verb: 'adopt' | 'keep' }
+  | { type: 'setting'; kind: string; definition: string; integrations?: string[] | undefined; reason: string; verb: 'adopt' | 'keep' }
   | { type: 'job' | 'backup'; name: string }
 )
