@@ -41,7 +41,7 @@ export default async function mapper(kit) {
       ]
       await env.post('apply', { documents: definitions.map((one) => ({ name: 'e2e.json', text: JSON.stringify(one) })) })
       await env.deployTools()
-      for (const scenario of [csvToTable, repair, oddNames, listOfRecords, pagesWithLookup, proposedPaging, groupToFiles, german, orderToOpenAPI]) await scenario(env)
+      for (const scenario of [csvToTable, repair, oddNames, listOfRecords, pagesWithLookup, proposedPaging, groupToFiles, differingGroup, german, orderToOpenAPI]) await scenario(env)
     })
   } finally {
     server.closeAllConnections()
@@ -257,6 +257,28 @@ async function groupToFiles({ page, step, look, start, upload, append, part, fil
     assert.match(generated['integration.yaml'].text, /B2/)
     const report = await post('services/test', { package: { name: 'lines', files: generated } })
     assert.ok(report.passed > 0 && report.failed === 0, JSON.stringify(report))
+  })
+}
+
+async function differingGroup({ page, step, look, start, upload, part, fill, select, counts, create, button, drop, files }) {
+  await step('a group whose records differ is accepted with its first value, and its rows retain theirs', async () => {
+    const csv = 'no,depot\nA1,Ulm\nA1,Hof\nB2,Ulm\n'
+    await start('Group rows into documents', 'depots')
+    await upload('depots.csv', csv)
+    await part('Group')
+    await select('Group by', 'no')
+    await part('File')
+    await counts(3, 3, 0, 0)
+    await fill('File name', '{no}-{depot}.json')
+    await counts(3, 1, 0, 2)
+    await page.getByText('different values in “depot”').waitFor()
+    await look('builder-differing')
+    await button('Use the first value').click()
+    await counts(3, 3, 0, 0)
+    assert.equal(await page.getByLabel('File name', { exact: true }).inputValue(), '{no}-{$first_depot}.json')
+    await create('depots')
+    drop('depots-in', 'depots.csv', csv)
+    assert.match((await files('depots-out', 2))[0], /Ulm.*Hof/s)
   })
 }
 

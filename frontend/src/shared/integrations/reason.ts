@@ -35,7 +35,7 @@ export const reasonPatterns: readonly (readonly [code: string, start: string, re
   [CauseCode.ReferenceMissing, '', /^[^"]*(?:FOREIGN KEY constraint|foreign key constraint fails|ORA-02291)|" violates foreign key constraint "/],
 ]
 
-function causeOf(reason: string): Cause | undefined {
+export function causeOf(reason: string): Cause | undefined {
   for (const [code, start, rest] of reasonPatterns) {
     const found = new RegExp(start + rest.source).exec(reason)
     if (found) return { code, params: { ...found.groups } }

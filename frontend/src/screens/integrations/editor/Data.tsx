@@ -12,6 +12,7 @@ import { t } from '../../../text'
 import { cellsOf, stateLabel, unwrapped } from './cells'
 import { useEditing } from './context'
 import { More } from './controls'
+import { DifferingFields } from './DifferingFields'
 import { writesHl7 } from './hl7fields'
 import { Hl7Preview, isHl7Result } from './Hl7Preview'
 import { MailPreview, type TableMail } from './MailPreview'
@@ -38,6 +39,7 @@ export function Data({ entry }: { entry: Entry }) {
       <SampleMail />
       {error && <div className="box bad builder-wrap" role="alert"><strong>{t('builder.sample.failed')}</strong> {t('builder.sample.failed.help')}<Original text={withLabels(error)} /></div>}
       {!data && !error && !sample && <Blank icon={Table2} title={t('builder.sample.none')}><p className="quiet">{t(hint)}</p></Blank>}
+      {data && <DifferingFields />}
       {data && <Stage entry={entry} data={data} />}
     </section>
   )

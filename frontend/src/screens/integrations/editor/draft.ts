@@ -53,8 +53,8 @@ export interface Draft {
   records?: { list: string; error?: string } | undefined
   /** The fields whose proposed mappings were removed because they are outside `list`. */
   dropped?: { list: string | undefined; paths: string[] }
-  /** Paths to replace throughout the model. */
-  renames: { from: string; to: string }[]
+  /** Paths to replace throughout the model, or only after the step with the index `afterGroup`. */
+  renames: { from: string; to: string; afterGroup?: number }[]
   preview?: IntegrationPreview | undefined
   /** Counts the user's changes; the preview is current if `synced` equals it. */
   version: number

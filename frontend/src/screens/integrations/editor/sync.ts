@@ -7,6 +7,7 @@ import type { IntegrationAnalysis, IntegrationAnalyzeRequest, IntegrationDescrib
 import { withDefaults } from './defaults'
 import { type Draft, getDraft, type Part, put, setDraft } from './draft'
 import { isDownload } from './files'
+import { renamedAfterGroup } from './firstValue'
 
 interface Bodies {
   analyze: IntegrationAnalyzeRequest
@@ -53,7 +54,10 @@ const sampleOf = ({ sample, analysis, model }: Draft): IntegrationSample | undef
 async function rename(request: Request, draft: Draft): Promise<Draft> {
   if (draft.renames.length === 0) return draft
   let { model } = draft
-  for (const { from, to } of draft.renames) ({ model } = await request('analyze', { model, sample: {}, rename: { [from]: to } }))
+  for (const { from, to, afterGroup } of draft.renames) {
+    const { model: renamed } = await request('analyze', { model, sample: {}, rename: { [from]: to } })
+    model = afterGroup === undefined ? renamed : renamedAfterGroup(model, renamed, afterGroup, { from, to })
+  }
   const targets = draft.targets.map((part, i) => (part.proposed === signature(draft.model.targets[i]?.fields) ? { ...part, proposed: signature(model.targets[i]?.fields) } : part))
   return { ...draft, model, targets, renames: [] }
 }
