@@ -95,8 +95,8 @@ func (c *caseSite) awaitJob(run caseRun, isStarted func(client.Run) bool) (outco
 		runs := kittest.Must(c.API.Runs(c.t.Context(), client.RunQuery{Job: c.name}))(c.t).Items
 		i := slices.IndexFunc(runs, isStarted)
 		switch attempt, _ := c.newAttempt(); {
-		case i >= 0 && slices.Contains([]string{"done", "failed", "timed_out", "unknown", "skipped"}, string(runs[i].State)):
-			outcome = c.conclude(string(runs[i].State), runs[i].Reason)
+		case i >= 0 && slices.Contains([]string{"done", "failed", "timed_out", "unknown", "skipped"}, runs[i].State):
+			outcome = c.conclude(runs[i].State, runs[i].Reason)
 		case attempt.State == integrations.RunFailed && run.State == stateWaiting:
 			outcome = c.conclude(stateWaiting, "")
 		default:

@@ -19,12 +19,11 @@ import (
 const priceList = "sku,price\nKöln,1.50\nB,2\n"
 
 // respond returns a handler that sends a body with pairs of header names and values.
-func respond(status int, body string, headers ...string) http.HandlerFunc {
+func respond(body string, headers ...string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		for i := 0; i < len(headers); i += 2 {
 			w.Header().Set(headers[i], headers[i+1])
 		}
-		w.WriteHeader(status)
 		fmt.Fprint(w, body)
 	}
 }
@@ -87,7 +86,7 @@ func TestEditorDownload(t *testing.T) {
 		archiveOf(t, "a.pdf", "x"):                        {`"format":"bytes"`, `"path":"size"`},
 		"<html><body>Log in</body></html>":                {"not valid JSON"},
 	} {
-		d, analysis := fetch("api-to-table", respond(200, body, "Content-Type", "application/octet-stream"))
+		d, analysis := fetch("api-to-table", respond(body, "Content-Type", "application/octet-stream"))
 		d.has(analysis, wants...)
 	}
 
@@ -95,7 +94,7 @@ func TestEditorDownload(t *testing.T) {
 	pasted.upload("", priceList)
 	pasted.has(pasted.preview(), `"written":2`)
 
-	d, _ := fetch("download-to-workbook", respond(200, priceList))
+	d, _ := fetch("download-to-workbook", respond(priceList))
 	d.has(d.preview(), `"written":2`)
 	d.save()
 	s.name, s.out = d.Model.Name, filepath.Join(s.Dir, "files", d.Model.Name+"-out")
@@ -142,10 +141,10 @@ func TestLinksInAList(t *testing.T) {
 		})
 	}
 	s.deploy("pages", paging, "style: link", "items[]", "entry[]")
-	serve(respond(200, `{"entry":[{"id":1,"total":0}],"link":[{"relation":"next","url":"http://127.0.0.1:1/v1/items"}]}`))
+	serve(respond(`{"entry":[{"id":1,"total":0}],"link":[{"relation":"next","url":"http://127.0.0.1:1/v1/items"}]}`))
 	s.runJob()
 	s.failed("not below the connection's URL")
-	serve(respond(200, `{"resourceType":"Bundle","total":0}`))
+	serve(respond(`{"resourceType":"Bundle","total":0}`))
 	s.runJob()
 	s.done(0, 0, 0)
 }

@@ -12,7 +12,7 @@ func TestRunNowIsRefusedBeforeARetry(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	s.exec(s.useDatabase("sqlite"), "CREATE TABLE items (id integer PRIMARY KEY, total integer)")
-	s.serve("api", "", respond(200, `{"items":[{"id":1,"total":9}],"has_more":true}`))
+	s.serve("api", "", respond(`{"items":[{"id":1,"total":9}],"has_more":true}`))
 	s.deploy("pages", "paging:", "#", "retries: 0", "retries: 1, backoff: 1h")
 	s.runJob()
 	testkit.Eventually(t, "the run waits for its retry", func() bool {

@@ -61,15 +61,14 @@ func (p *partner) receive(key, request string) int {
 	return p.statuses[key]
 }
 
-// received checks, and forgets, the number of requests and what they created. It returns their keys.
-func (s *site) received(p *partner, requests int, created ...string) (keys []string) {
+// received checks, and forgets, the number of requests and what they created.
+func (s *site) received(p *partner, requests int, created ...string) {
 	s.t.Helper()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s.equal("requests", len(p.keys), requests)
 	s.equal("created", p.created, created)
-	keys, p.keys, p.created = p.keys, nil, nil
-	return keys
+	p.keys, p.created = nil, nil
 }
 
 func TestWebhookHasBusinessKey(t *testing.T) {

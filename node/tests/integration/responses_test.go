@@ -230,7 +230,7 @@ func useSOAPResponse(s *site, api *accountsAPI) {
 	s.equal("received", api, "[Acme Bolt] [Ann@1-T1 Bob@2-T3]")
 
 	s.serve("erp", fmt.Sprintf("soap: {wsdl: %q}", s.read("../services/testdata/zato/stock.wsdl")),
-		respond(200, strings.Replace(envelope, "%d</total>", "</total><errorMessage>out of stock</errorMessage>", 1), "Content-Type", "text/xml"))
+		respond(strings.Replace(envelope, "%d</total>", "</total><errorMessage>out of stock</errorMessage>", 1), "Content-Type", "text/xml"))
 	s.drop("b.csv", contactHeader+"Core,Cy,1\n")
 	s.done(0, 0, 1)
 	s.rejected(2, "out of stock")

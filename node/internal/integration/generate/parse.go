@@ -280,11 +280,11 @@ func decodeNull(key string, n *yaml.Node, owner reflect.Value) bool {
 	if !isBare(n) || n.Value != "null" {
 		return false
 	}
-	if value, ok := owner.Addr().Interface().(*model.Value); ok && key == "constant" {
+	if value, ok := reflect.TypeAssert[*model.Value](owner.Addr()); ok && key == "constant" {
 		value.Null = true
 		return true
 	}
-	if f, ok := owner.Addr().Interface().(*model.Field); ok && key == "on_empty" {
+	if f, ok := reflect.TypeAssert[*model.Field](owner.Addr()); ok && key == "on_empty" {
 		f.OnEmpty = "null"
 		return true
 	}

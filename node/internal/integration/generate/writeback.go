@@ -62,7 +62,7 @@ func (g *generator) omitCopiesBack(t *target) {
 	}
 	selects := selectedColumns(plainSQL(query), t.SQL)
 	isKey := func(f field) bool { return slices.Contains(t.SQL.Key, f.path[0].Name) }
-	changes := func(f field) bool { return f.isMapped() && !(isCopy(f) && selects(f.path[0].Name)) }
+	changes := func(f field) bool { return f.isMapped() && (!isCopy(f) || !selects(f.path[0].Name)) }
 	changesKey := func(f field) bool { return isKey(f) && changes(f) }
 	if slices.ContainsFunc(t.fields, changes) && !slices.ContainsFunc(t.fields, changesKey) {
 		t.fields = slices.DeleteFunc(t.fields, func(f field) bool { return !isKey(f) && !changes(f) })
