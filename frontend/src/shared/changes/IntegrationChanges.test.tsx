@@ -15,7 +15,7 @@ it('names the changed parts, settings and fields', () => {
 it('distinguishes an empty value from an empty input', () => {
   const part = (name: string, setting: string, after: string) => ({ part: name, op: 'update', settings: [{ setting, op: 'create', after }] })
   const got = lines({ parts: [part('source', 'on_empty', 'fail'), part('target', 'sql.on_empty', 'retain')] })
-  expect([got[1], got[3]]).toEqual(['Without records: Fail the run', 'If a value is empty: Retain the stored value, also for null'])
+  expect([got[1], got[3]]).toEqual(['Without records: Fail the run', 'If a value is empty: Retain it, also for null'])
 })
 
 it('never calls manually changed code unchanged', () => {

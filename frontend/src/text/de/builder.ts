@@ -96,6 +96,7 @@ export const builder = {
   'builder.field.exact': 'Umgebende Leerzeichen und leeren Text beibehalten',
   'builder.field.guessed': 'Wert ablehnen, den die Zahl verändern würde, etwa 007',
   'builder.field.new': 'Name eines weiteren Feldes',
+  'builder.field.omitNull': 'Feld weglassen, wenn der Wert leer oder null ist',
   'builder.field.quoted': 'Wert als Text schreiben',
   'builder.field.required': 'Datensatz ablehnen, wenn der Wert leer ist',
   'builder.field.retain': 'Gespeicherten Wert beibehalten, wenn dieser leer oder null ist',

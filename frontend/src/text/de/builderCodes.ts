@@ -22,7 +22,7 @@ export const builderCodes = {
   'builder.option.emptyValue.default.help': 'Eine leere Zelle oder ein fehlendes Feld ändert nichts. Null löscht den gespeicherten Wert.',
   'builder.option.emptyValue.erase': 'Gespeicherten Wert löschen',
   'builder.option.emptyValue.erase.help': 'Die Spalte wird NULL. Ein fehlendes Feld ändert nichts.',
-  'builder.option.emptyValue.retain': 'Gespeicherten Wert beibehalten, auch bei Null',
+  'builder.option.emptyValue.retain': 'Auch bei Null beibehalten',
   'builder.option.emptyValue.retain.help': 'Auch Null aus JSON oder einer Datenbank ändert nichts. Null aus HL7 oder XML löscht weiterhin.',
   'builder.option.exists.fail': 'Fehlschlagen',
   'builder.option.exists.rename': 'Anderen Namen verwenden',

@@ -32,7 +32,7 @@ export const todo = {
   'todo.help.changed_input': 'Passen Sie die Integration an die neue Eingabe an und senden Sie diese erneut.',
   'todo.help.cluster': 'Prüfen Sie, was starten würde, und setzen Sie es dann fort.',
   'todo.help.edited_code': 'Der Code dieser Integration wurde bearbeitet, daher fehlen ihr die Korrekturen, die neuen Code erfordern. Speichern Sie sie im Editor und wiederholen Sie dann die Änderungen.',
-  'todo.help.empty_retains': 'Wenn diese Integrationen eine Zeile aktualisieren, behält ein leerer Wert jetzt den gespeicherten bei, statt ihn zu löschen. Ändern Sie das für jede Tabelle, in der er löschen soll.',
+  'todo.help.empty_retains': 'Wenn diese Integrationen eine Zeile aktualisieren, behält ein leerer Wert jetzt den gespeicherten bei, statt ihn zu löschen. Wo er löschen soll, wählen Sie das in den Einstellungen der Tabelle unter „Wenn ein Wert leer ist“.',
   'todo.help.failed_messages.correct': 'Der Inhalt wurde abgelehnt. Korrigieren oder verwerfen Sie ihn.',
   'todo.help.failed_messages.fix': 'Der Code des Dienstes ist fehlgeschlagen. Beheben Sie den Fehler und senden Sie erneut.',
   'todo.help.failed_messages.resend': 'Senden Sie erneut, sobald die Ursache behoben ist.',

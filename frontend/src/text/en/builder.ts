@@ -95,6 +95,7 @@ export const builder = {
   'builder.field.exact': 'Retain surrounding spaces and empty text',
   'builder.field.guessed': 'Reject a value that the number would change, such as 007',
   'builder.field.new': 'Name of another field',
+  'builder.field.omitNull': 'Omit the field if the value is empty or null',
   'builder.field.quoted': 'Write the value as text',
   'builder.field.required': 'Reject the record if the value is empty',
   'builder.field.retain': 'Retain the stored value if this one is empty or null',

@@ -21,7 +21,7 @@ export const builderCodes = {
   'builder.option.emptyValue.default.help': 'An empty cell or an absent field changes nothing. A null erases the stored value.',
   'builder.option.emptyValue.erase': 'Erase the stored value',
   'builder.option.emptyValue.erase.help': 'The column becomes NULL. An absent field changes nothing.',
-  'builder.option.emptyValue.retain': 'Retain the stored value, also for null',
+  'builder.option.emptyValue.retain': 'Retain it, also for null',
   'builder.option.emptyValue.retain.help': 'A null from JSON or a database changes nothing either. A null from HL7 or XML still erases.',
   'builder.option.exists.fail': 'Fail',
   'builder.option.exists.rename': 'Use another name',

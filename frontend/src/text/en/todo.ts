@@ -31,7 +31,7 @@ export const todo = {
   'todo.help.changed_input': 'Adapt the integration to the new input, then resend the input.',
   'todo.help.cluster': 'Review what would start, then resume it.',
   'todo.help.edited_code': 'The code of this integration was edited, so it lacks the corrections that need new code. Save it in the editor, and then repeat the edits.',
-  'todo.help.empty_retains': 'When these integrations update a row, an empty value now retains the stored one instead of erasing it. Change that for each table in which it should erase.',
+  'todo.help.empty_retains': 'When these integrations update a row, an empty value now retains the stored one instead of erasing it. Where it should erase, choose that under “If a value is empty” in the table’s settings.',
   'todo.help.failed_messages.correct': 'The content was rejected. Correct it, or discard it.',
   'todo.help.failed_messages.fix': 'The service’s code has failed. Fix it, then resend.',
   'todo.help.failed_messages.resend': 'Resend once the cause is gone.',

@@ -8,7 +8,7 @@ import { t } from '../../../text'
 import { optionText, useEditing, useError } from './context'
 import { AddNamed, Check, Choice, Count, IconButton, Text, valueTypes } from './controls'
 import { moved, put } from './draft'
-import { emptyChoices, offersOnEmpty } from './onEmpty'
+import { emptyChoices, offersOmitNull, offersOnEmpty, writesRows } from './onEmpty'
 import { escapeName, pathLabel } from './paths'
 import { Notation, Value, ValueOptions } from './Value'
 
@@ -19,9 +19,9 @@ export function fieldLabel(target: IntegrationTarget, to: string): string {
 /** Whether the user, not a table's catalog, decides which fields exist. */
 const isOpenEnded = ({ sql }: IntegrationTarget): boolean => !sql || sql.create === true
 
-function pathFor({ http, sql, file, mail }: IntegrationTarget, name: string): string {
-  if (http) return /^(json|query|headers|params)\./.test(name) ? name : `json.${name}`
-  return sql || mail?.table || ['csv', 'xlsx'].includes((file ?? mail?.attachment)?.format ?? '') ? escapeName(name) : name
+function pathFor(target: IntegrationTarget, name: string): string {
+  if (target.http) return /^(json|query|headers|params)\./.test(name) ? name : `json.${name}`
+  return writesRows(target) ? escapeName(name) : name
 }
 
 export function Mapping({ index, target }: { index: number; target: IntegrationTarget }) {
@@ -105,6 +105,7 @@ function FieldOptions({ at, target, field }: { at: Path; target: IntegrationTarg
       </div>
       <Check at={[...at, 'required']} label="builder.field.required" />
       {['upsert', 'update'].includes(target.sql?.mode ?? '') && (target.sql?.on_empty !== 'retain' || field.retain) && <Check at={[...at, 'retain']} label="builder.field.retain" />}
+      {offersOmitNull(target, field) && <Check at={[...at, 'retain']} label="builder.field.omitNull" />}
       {type === 'text' && <Check at={[...at, 'exact']} label="builder.field.exact" />}
       {type !== 'text' && <Check at={[...at, 'quoted']} label="builder.field.quoted" />}
       {['integer', 'decimal'].includes(type) && <Check at={[...at, 'guessed']} label="builder.field.guessed" />}

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { IntegrationTarget } from '../../../api/types'
-import { emptyChoices, offersOnEmpty } from './onEmpty'
+import { emptyChoices, offersOmitNull, offersOnEmpty } from './onEmpty'
 
 it.each([
   [{ http: {} }, { to: 'json.price' }, ['omit', 'null', 'text']],
@@ -12,4 +12,14 @@ it.each([
 ])('in %o, the field %o offers %o for empty text', (given, field, choices) => {
   const target = given as IntegrationTarget
   expect(offersOnEmpty(target, field) ? emptyChoices(target, field) : []).toEqual(choices)
+})
+
+it.each([
+  [{ http: {} }, { to: 'json.price' }, true],
+  [{ http: {} }, { to: 'json.price', on_empty: 'text' }, false],
+  [{ http: {} }, { to: 'json.price', required: true, retain: true }, true],
+  [{ http: {} }, { to: 'query.price' }, false],
+  [{ sql: {} }, { to: 'price', retain: true }, false],
+])('in %o, the field %o offers to omit a null: %s', (target, field, offers) => {
+  expect(offersOmitNull(target as IntegrationTarget, field)).toBe(offers)
 })

@@ -1,10 +1,15 @@
 import type { IntegrationField, IntegrationTarget } from '../../../api/types'
 
+export const writesRows = ({ sql, file, mail }: IntegrationTarget): boolean =>
+  sql !== undefined || mail?.table !== undefined || ['csv', 'xlsx'].includes((file ?? mail?.attachment)?.format ?? '')
+
 /** Whether a field chooses what empty text becomes. A row has a cell in any case. */
-export function offersOnEmpty({ sql, file, mail }: IntegrationTarget, field: IntegrationField): boolean {
-  const isRow = sql !== undefined || mail?.table !== undefined || ['csv', 'xlsx'].includes((file ?? mail?.attachment)?.format ?? '')
-  return field.on_empty !== undefined || (!isRow && !field.required && !field.retain)
-}
+export const offersOnEmpty = (target: IntegrationTarget, field: IntegrationField): boolean =>
+  field.on_empty !== undefined || (!writesRows(target) && !field.required && !field.retain)
+
+/** Whether the field of a document can be omitted instead of being null, which requires that empty text is omitted too. */
+export const offersOmitNull = (target: IntegrationTarget, field: IntegrationField): boolean =>
+  !writesRows(target) && (field.retain === true || (!field.required && (field.on_empty ?? 'omit') === 'omit' && emptyChoices(target, field).includes('null')))
 
 /** The default comes first. The parameters and headers of a request have no null. */
 export const emptyChoices = ({ http }: IntegrationTarget, { to }: IntegrationField): string[] =>
