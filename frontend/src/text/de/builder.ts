@@ -124,7 +124,7 @@ export const builder = {
   'builder.group.differs': 'Eine Gruppe wird abgelehnt, weil ihre Datensätze in „{name}“ verschiedene Werte haben.',
   'builder.group.differs.by': 'Auch nach diesem Feld gruppieren',
   'builder.group.differs.first': 'Ersten Wert verwenden',
-  'builder.group.help': 'Eine Gruppe hat alle ihre Datensätze in der Liste $rows. Unterscheiden sie sich in einem Feld, das Sie außerhalb dieser Liste verwenden, wird die Gruppe abgelehnt; mit „Erster Wert“ lassen Sie das zu.',
+  'builder.group.help': 'Eine Gruppe hat alle ihre Datensätze in der Liste $rows. Unterscheiden sie sich in einem Feld, das Sie außerhalb dieser Liste verwenden, wird die Gruppe abgelehnt. Um das zuzulassen, verwenden Sie statt des Feldes einen Gesamtwert „Erster Wert“.',
   'builder.help': 'Wählen Sie einen Teil, um seine Einstellungen und Daten zu sehen.',
   'builder.hl7.add': 'Zu änderndes Feld, etwa MSH-5',
   'builder.hl7.after': 'Nachher',

@@ -123,7 +123,7 @@ export const builder = {
   'builder.group.differs': 'A group is rejected because its records have different values in “{name}”.',
   'builder.group.differs.by': 'Group by this field too',
   'builder.group.differs.first': 'Use the first value',
-  'builder.group.help': 'A group has all its records in the list $rows. If they differ in a field that you use outside this list, the group is rejected; add a total “First value” to accept that.',
+  'builder.group.help': 'A group has all its records in the list $rows. If they differ in a field that you use outside this list, the group is rejected. To accept that, use a total “First value” instead of the field.',
   'builder.help': 'Select a part to see its settings and its data.',
   'builder.hl7.add': 'Field to change, such as MSH-5',
   'builder.hl7.after': 'After',
