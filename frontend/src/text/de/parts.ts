@@ -69,7 +69,7 @@ export const parts = {
   'parts.setting.subject': 'Betreff',
   'parts.setting.table': 'Tabelle',
   'parts.setting.to': 'Empfänger',
-  'parts.setting.totals': 'Summen',
+  'parts.setting.totals': 'Gesamtwerte',
   'parts.setting.unchanged': 'Unverändert senden',
   'parts.setting.when': 'Bedingung',
   'parts.setting.zone': 'Zeitzone',
