@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"bytes"
+	"io"
 	"net/http"
 	"path"
 	"regexp"
@@ -67,9 +68,12 @@ func judgeFile(r Response, e Expectation) Verdict {
 	case r.Status == http.StatusPartialContent && !e.AllowPartial:
 		return Verdict{State: Partial, Reason: "the server returned only a part of the file (206); remove the Range header from the connection"}
 	}
+	if inner, ok := decompressed(r, e.File); ok {
+		return judgeDecompressed(inner, e)
+	}
 	isBlank, content := isWhole && len(trimmed(r.Body)) == 0, kindOf(r, e.File)
 	if !isBlank && !e.File.accepts(content, r.Name) {
-		return failure("the response is %s instead of the file, probably an error or a login; check the path, the credentials and the format", content)
+		return otherContent(content)
 	}
 	if line := string(trimmed(r.Body[:min(len(r.Body), maxQuote)])); r.Size < maxQuote && content == plain && e.File.isUnparsed() && isDenial(line) {
 		return apiError(r, line)
@@ -81,6 +85,34 @@ func judgeFile(r Response, e Expectation) Verdict {
 	}
 	v.Empty = r.Status == http.StatusNoContent || isBlank && e.File.Format == "bytes"
 	return v
+}
+
+func otherContent(content kind) Verdict {
+	return failure("the response is %s instead of the file, probably an error or a login; check the path, the credentials and the format", content)
+}
+
+// decompressed returns a gzip file as the source reads it, if that is small enough to examine. The reader reports damage.
+func decompressed(r Response, f File) (Response, bool) {
+	if f.Format == "bytes" || archive.Detect(r.Body) != archive.Gzip || int64(len(r.Body)) != r.Size {
+		return r, false
+	}
+	content, err := archive.OpenGzip(bytes.NewReader(r.Body), archive.Limits{MaxBytes: MaxExamined})
+	if err != nil {
+		return r, false
+	}
+	defer content.Close()
+	r.Body, err = io.ReadAll(content)
+	r.Size = int64(len(r.Body))
+	return r, err == nil
+}
+
+// judgeDecompressed ignores the names and the framing, which describe the gzip file.
+func judgeDecompressed(r Response, e Expectation) Verdict {
+	content := kindOf(r, e.File)
+	if len(trimmed(r.Body)) > 0 && !unparsedFormats[e.File.Format] && !e.File.accepts(content, "") {
+		return otherContent(content)
+	}
+	return judgeContent(r, e, content)
 }
 
 // judgeContent looks for an error document and for further pages.
