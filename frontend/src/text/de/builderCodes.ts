@@ -279,6 +279,7 @@ export const builderCodes = {
   'builder.problem.fixed_columns': 'Das Beispiel hat Zeilen fester Breite, aus denen nicht hervorgeht, wo eine Spalte endet. Geben Sie die Spalten ein, zum Beispiel sku:1-8,name:30.',
   'builder.problem.format_transport': 'Diese Quelle kann {format} nicht empfangen. Wählen Sie aus: {choices}.',
   'builder.problem.group_expression': 'Der Ausdruck verwendet eine Gruppe als Ganzes. Lesen Sie jedes Feld als record.NAME oder in record.$rows.',
+  'builder.problem.group_unchanged': 'Eine Gruppe hat keinen einzelnen Datensatz, der sich unverändert senden lässt. Ordnen Sie ihre Felder zu, oder senden Sie jeden Datensatz aus $rows[].',
   'builder.problem.hl7_delimiters': 'MSH-1 und MSH-2 legen die Trennzeichen fest und lassen sich nicht ändern. Entfernen Sie dieses Feld.',
   'builder.problem.hl7_dropped': 'Das Segment {name} wird entfernt. Entfernen Sie dieses Feld, oder behalten Sie das Segment.',
   'builder.problem.hl7_example': 'Die Quelle ist nicht HL7. Fügen Sie eine Beispielnachricht ein.',

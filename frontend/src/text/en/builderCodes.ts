@@ -278,6 +278,7 @@ export const builderCodes = {
   'builder.problem.fixed_columns': 'The sample has fixed-width lines, which do not show where a column ends. Enter the columns, such as sku:1-8,name:30.',
   'builder.problem.format_transport': 'This source cannot receive {format}. Choose one of: {choices}.',
   'builder.problem.group_expression': 'The expression uses a group as a whole. Read each field as record.NAME, or in record.$rows.',
+  'builder.problem.group_unchanged': 'A group has no single record to send unchanged. Map its fields, or send each record of $rows[].',
   'builder.problem.hl7_delimiters': 'MSH-1 and MSH-2 declare the delimiters, and cannot be changed. Remove this field.',
   'builder.problem.hl7_dropped': 'The segment {name} is dropped. Remove this field, or retain the segment.',
   'builder.problem.hl7_example': 'The source is not HL7. Paste an example message.',

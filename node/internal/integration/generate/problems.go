@@ -49,6 +49,7 @@ var messages = map[string]string{
 	// Settings that would choose a value silently.
 	"file_shared":      "is also the file of the target {name}, so one would replace or block the other; choose another name",
 	"group_expression": "uses a group as a whole, so the fields in which its records must agree are unknown; read each one as record.NAME, or in record.$rows",
+	"group_unchanged":  "would send the fields of a group's first record for all of them; list the fields to send, or set each to $rows[] to send every record",
 	"type_required":    `is required to order "{path}", because as text, 100 comes before 20; set it to decimal or date, or to text if that is intended`,
 
 	// HL7 targets.

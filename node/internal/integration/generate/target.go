@@ -200,7 +200,11 @@ func (g *generator) content(s scope, t *target) string {
 	case t.patch != nil:
 		return g.hl7Content(s, t)
 	case t.Unchanged && g.m.Source.Format == "bytes":
+		g.noteHeader(model.Path{{Name: "content"}})
 		return "record.content"
+	case t.Unchanged && g.grouped && len(s.variables) == 1:
+		g.fail(t.at+".unchanged", "group_unchanged")
+		return s.item()
 	case t.Unchanged:
 		g.usesRows = true
 		return g.withoutResponses(s.item())

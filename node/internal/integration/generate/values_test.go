@@ -59,7 +59,7 @@ func TestGroupIsStreamedOnlyIfNothingNeedsAllRows(t *testing.T) {
 		"join":              {"", with("{op: join, each: '$rows[]', args: [{constant: +}, '$rows[].b']}"), false},
 		"expression":        {"", with("{expression: record.$rows.length}"), false},
 		"step":              {"{name: x, compute: {op: count, args: '$rows[].b'}}", with("a"), false},
-		"whole group":       {"", other("unchanged: true"), false},
+		"unchanged rows":    {"", other("each: '$rows[]', unchanged: true"), false},
 		"request per row":   {"", other("each: '$rows[]', fields: [{to: a, value: a}]"), false},
 	} {
 		code := codeOf(t, "source: {channel: {}}\nsteps: [{group: {by: a, totals: {name: n, op: count}}}, "+c.step+"]\ntargets: ["+c.targets+"]")
@@ -80,7 +80,7 @@ func TestLeadingFiltersOnMetadataApplyEarly(t *testing.T) {
 		"{group: {by: a}}, {filter: " + sender + "}":         "",
 	} {
 		code := codeOf(t, "source: {channel: {transport: imap, connection: c}, attachments: '*', format: csv}\nsteps: ["+steps+
-			"]\ntargets: {name: t, publish: {broker: topic, topic: t}, unchanged: true}")
+			"]\ntargets: {name: t, publish: {broker: topic, topic: t}, fields: [{to: a, value: a}]}")
 		for _, option := range []string{"only", "onlyFiles"} {
 			if strings.Contains(code, option+": ") != (option == want) {
 				t.Errorf("%s: got\n%s\nwant the option %q", steps, code, want)
