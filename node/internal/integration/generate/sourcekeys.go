@@ -3,7 +3,10 @@ package generate
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
+
+	"signalbox.internal/node/internal/integration/model"
 )
 
 // keyRemedy returns the setting that keeps different values of a key column apart, or "" if its conversion cannot
@@ -28,6 +31,7 @@ func (g *generator) setSourceKeys(t *target, o *object) {
 	if t.SQL == nil || t.SQL.Mode == "insert" || g.errors > 0 || g.late.after != nil {
 		return
 	}
+	g.setChangedKey(t, o)
 	key := slices.DeleteFunc(slices.Clone(t.fields), func(f field) bool {
 		return !f.isMapped() || !slices.Contains(t.SQL.Key, f.path[0].Name) || keyRemedy(f) == ""
 	})
@@ -47,6 +51,34 @@ func (g *generator) setSourceKeys(t *target, o *object) {
 	keys.set("remedy", quote(strings.Join(mapped(key, keyRemedy), ", or ")))
 	keys.set("read", s.arrow(nil, values))
 	o.set("sourceKeys", keys.String())
+}
+
+// setChangedKey states where the step changed has the key of a table, if that copies it, and if each record that the step
+// skips has a row there. Only a collation can then hide a collision, which needs a text column.
+func (g *generator) setChangedKey(t *target, o *object) {
+	at := g.changedIndex()
+	mayExclude := func(s model.Step) bool { return s.Filter != nil || s.Lookup != nil && s.Lookup.OnMissing == "skip" }
+	if at < 0 || g.grouped || slices.ContainsFunc(g.m.Steps[at:], mayExclude) || t.When != nil || t.Otherwise || t.Each != "" {
+		return
+	}
+	var positions []int
+	hasText := false
+	for _, column := range t.SQL.Key {
+		i := slices.IndexFunc(t.fields, func(f field) bool { return f.isMapped() && f.path[0].Name == column })
+		if i < 0 {
+			return
+		}
+		f := t.fields[i]
+		position, typ := slices.Index(g.m.Steps[at].Changed.Key, f.Value.From), cmp.Or(f.Type, "text")
+		isCopy := f.Value.Dictionary == nil && (!f.Exact || g.isTable()) // the step trims the key of a document
+		if position < 0 || !isCopy || !among(typ, "text, integer") {
+			return
+		}
+		positions, hasText = append(positions, position), hasText || typ == "text"
+	}
+	if hasText {
+		o.set("changedKey", array(mapped(positions, strconv.Itoa)))
+	}
 }
 
 // perResult returns an array with a value for each result of a record.

@@ -61,13 +61,17 @@ func (s *session) digest(args gjson.Result) (any, error) {
 	}
 	out := digested{Digests: []byte{}}
 	var key, values []byte
+	s.lastKeys = digestedKeys{width: keys}
+	var texts []string
 	for index, row := range gjson.Parse(rows).ForEach {
 		key, values = key[:0], appendText(values[:0], fields)
+		texts = texts[:0]
 		column := 0
 		for _, value := range row.ForEach {
 			switch {
 			case column < keys:
-				key = appendText(key, strings.TrimSpace(scalarText(value)))
+				texts = append(texts, scalarText(value))
+				key = appendText(key, strings.TrimSpace(texts[column]))
 			case value.Type == gjson.JSON:
 				values = sorter.canonical.appendValue(append(values, 'j'), value.Raw)
 			default:
@@ -79,9 +83,16 @@ func (s *session) digest(args gjson.Result) (any, error) {
 			out.Keyless = append(out.Keyless, int(index.Num))
 			continue
 		}
+		s.lastKeys.values = append(s.lastKeys.values, texts...)
 		values = append(values, key...)
 		ofKey, ofValues := sha256.Sum256(key), sha256.Sum256(values)
 		out.Digests = append(append(out.Digests, ofKey[:digestSize]...), ofValues[:digestSize]...)
 	}
 	return out, nil
+}
+
+// digestedKeys has the untrimmed keys of the records that have a digest, each with width values.
+type digestedKeys struct {
+	width  int
+	values []string
 }

@@ -29,6 +29,8 @@ type session struct {
 	groups groups
 	keys   *keyValues // nil before the first comparison
 
+	lastKeys digestedKeys // of the last digest
+
 	grouped  *groupReader // nil until all groups are complete
 	unpacked int          // files
 
@@ -87,6 +89,10 @@ func Operations(tempDir string) map[string]service.Operation {
 		"records.compareKeys": func(_ context.Context, c *service.Call, raw json.RawMessage) (any, error) {
 			in := gjson.ParseBytes(raw)
 			return inSession(sessions, c, in.Get("session").Str, func(s *session) (any, error) { return s.compareKeys(in.Get("args")) })
+		},
+		"records.reserveKeys": func(_ context.Context, c *service.Call, raw json.RawMessage) (any, error) {
+			in := gjson.ParseBytes(raw)
+			return inSession(sessions, c, in.Get("session").Str, func(s *session) (any, error) { return s.reserveKeys(in.Get("args")) })
 		},
 		"records.collect": func(_ context.Context, c *service.Call, raw json.RawMessage) (any, error) {
 			in := gjson.ParseBytes(raw)

@@ -16,8 +16,16 @@ const maxComparedKeys = 1_500_000
 
 // keyValues has digests of the latest row of each key, by a digest of its target and key.
 type keyValues struct {
-	seed maphash.Seed
-	rows digestmap.Map[keyDigests]
+	seed       maphash.Seed
+	rows       digestmap.Map[keyDigests]
+	collations map[string]*keyCollation // by scope
+}
+
+func (s *session) keyValues() *keyValues {
+	if s.keys == nil {
+		s.keys = &keyValues{seed: maphash.MakeSeed(), collations: map[string]*keyCollation{}}
+	}
+	return s.keys
 }
 
 // keyDigests are of the latest row, and of the key in the source of the first one.
@@ -30,15 +38,12 @@ type comparedKeys struct {
 }
 
 // compareKeys finds the `rows` whose `key` fields equal those of an earlier row in the `scope`. `sources` is empty, or
-// has each row's key before its conversion. With `ignoreCase`, keys that differ only in case collide. One mapping has
-// produced the rows, so their fields have the same order.
+// has each row's key before its conversion. With a `collation`, keys that differ only in equal letters collide. One
+// mapping has produced the rows, so their fields have the same order.
 func (s *session) compareKeys(args gjson.Result) (any, error) {
-	if s.keys == nil {
-		s.keys = &keyValues{seed: maphash.MakeSeed()}
-	}
-	in := args.Map()
+	keys, in := s.keyValues(), args.Map()
 	scope, rows, sources := in["scope"].Str, in["rows"].Raw, in["sources"].Raw
-	ignoresCase := in["ignoreCase"].Bool()
+	collation := keys.collationOf(scope, in["collation"])
 	var names []string
 	for _, name := range in["key"].Array() {
 		names = append(names, name.Str)
@@ -48,16 +53,22 @@ func (s *session) compareKeys(args gjson.Result) (any, error) {
 	next := skipSeparators(sources, 1)
 	for index, start := 0, skipSeparators(rows, 1); !isClosed(rows, start); index++ {
 		var end int
-		key, end = appendKey(append(key[:0], scope...), rows, start, names)
-		source = source[:0]
-		if ignoresCase {
-			source, key = append(source, key...), bytes.ToLower(key)
+		key, source = append(key[:0], scope...), source[:0]
+		if collation == nil {
+			key, end = appendKey(key, rows, start, names)
+		} else {
+			end = collation.read(rows, start, collation.within)
+			key, source = collation.appendForms(key, source)
 		}
+		repeats, collides := false, collation != nil && collation.isReserved(keys.seed, key, source)
 		if !isClosed(sources, next) {
 			sourceEnd := valueEnd(sources, next)
 			source, next = appendSource(source, sources[next:sourceEnd]), skipSeparators(sources, sourceEnd)
 		}
-		switch repeats, collides := s.keys.replace(key, source, rows[start:end]); {
+		if !collides {
+			repeats, collides = keys.replace(key, source, rows[start:end])
+		}
+		switch {
 		case collides:
 			found.Colliding = append(found.Colliding, index)
 		case repeats:

@@ -36,3 +36,19 @@ func TestCollidingKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestCollationAppliesToItsColumn(t *testing.T) {
+	const collation = `{"columns":["a","b"],"equal":[[],[["US","us"],["Ü","ü"],["ü","u"],["ß","ss"]]]}`
+	for rows, want := range map[string]string{
+		`{"a":1,"b":"u"},{"b":"Ü","a":1}`:       "{[] [1]}",
+		`{"a":1,"b":"SS"},{"a":1,"b":"ß"}`:      "{[] [1]}",
+		`{"a":"u","b":"x"},{"a":"U","b":"x"}`:   "{[] []}",
+		`{"a":1,"b":"a"},{"a":1,"b":"ä"}`:       "{[] []}",
+		`{"a":1,"b":"ü"},{"a":1,"b":"ü","v":2}`: "{[1] []}",
+	} {
+		got, err := new(session).compareKeys(gjson.Parse(`{"scope":"0","collation":` + collation + `,"rows":[` + rows + `]}`))
+		if err != nil || fmt.Sprint(got) != want {
+			t.Errorf("%s: got %v, %v; want %s", rows, got, err, want)
+		}
+	}
+}

@@ -56,6 +56,8 @@ export class Comparison {
   readonly precedesGroup: boolean;
   /** If set, `storeClaims` must precede each delivery. */
   postponesClaims = false;
+  /** Is called if some of several records are skipped, with the indexes of the other digests. */
+  onSkipped: ((others: number[]) => void) | undefined;
 
   private readonly run: RunInfo;
   private readonly options: ChangedOptions;
@@ -104,6 +106,8 @@ export class Comparison {
     const keyedRows = digested.keyless ? rows.filter((_, i) => !valid[i]!.problem) : rows;
     const compared = this.run.remembers ? memory.compare(digested.digests, this.options.forgetAfter, this.postponesClaims) : this.compareWithinSample(digested.digests);
     for (const i of compared.full ?? []) this.reject(keyed[i]!, new Invalid(full));
+    const others = (compared.passed ?? []).concat(compared.full ?? []);
+    if (keyed.length > Math.max(others.length, 1)) this.onSkipped?.(others);
     const passed = (compared.passed ?? []).map((i) => keyed[i]!);
     for (const i of compared.passed ?? []) {
       const item = keyed[i]!;

@@ -1,6 +1,7 @@
 // The node's operations for integrations.
 import { type Blob, ServiceError } from "@signalbox/sdk";
 import type { Compared, Digested, Remembered } from "./changed";
+import type { KeyCollation } from "./collation";
 import type { Problem } from "./item";
 import type { Begun, Ledger } from "./ledger";
 import type { MirrorCall } from "./mirrorcall";
@@ -162,8 +163,13 @@ export class Records {
   }
 
   /** Returns the indexes of the rows whose key an earlier row of the run had: with other values, or with another of the `sources`. */
-  compareKeys(scope: string, key: readonly string[], rows: readonly unknown[], sources: readonly unknown[] = [], ignoreCase = false): { repeated: number[]; colliding: number[] } {
-    return host("records.compareKeys", { session: this.#session, args: { scope, key, ignoreCase, sources, rows } }) as { repeated: number[]; colliding: number[] };
+  compareKeys(scope: string, key: readonly string[], rows: readonly unknown[], sources: readonly unknown[] = [], collation?: KeyCollation): { repeated: number[]; colliding: number[] } {
+    return host("records.compareKeys", { session: this.#session, args: { scope, key, collation, sources, rows } }) as { repeated: number[]; colliding: number[] };
+  }
+
+  /** Lets later keys collide with those of the last `digest`, except the `passed` ones. */
+  reserveKeys(scope: string, collation: KeyCollation, positions: readonly number[], passed: readonly number[]): void {
+    host("records.reserveKeys", { session: this.#session, args: { scope, collation, positions, passed } });
   }
 
   /** Stores members of groups. In `entries`, each follows its key. With `rows`, a large group is an error. */

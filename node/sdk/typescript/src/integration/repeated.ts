@@ -1,5 +1,6 @@
 // Finds the records that have the key of an earlier one in a table. If the source's keys are equal too, the last values
 // remain in the table. Otherwise the later record is rejected, because it would overwrite the row of another key.
+import type { KeyCollation } from "./collation";
 import { Invalid } from "./errors";
 import { evaluate } from "./formula";
 import { currentRecords, type Item, problemOf } from "./item";
@@ -19,7 +20,7 @@ export class RepeatedKeys {
   /** The only row of a target so far. A message with one record therefore needs no operation. */
   private readonly held: (Rows | undefined)[] = [];
   /** By the index of the target, once it has several rows. */
-  private readonly ignoresCase: (boolean | undefined)[] = [];
+  private readonly collations = new Map<number, KeyCollation | undefined>();
 
   constructor(run: RunInfo, targets: readonly Target[]) {
     this.run = run;
@@ -52,11 +53,28 @@ export class RepeatedKeys {
     return found ? [...found].filter((item) => item.problem === undefined) : [];
   }
 
-  /** A preview and a rehearsal must not depend on the target's database. */
-  private compare(index: number, { keyFields = [], ignoresCase }: TableWriter, { rows, sources }: Rows): { repeated: number[]; colliding: number[] } {
-    const { run } = this;
-    this.ignoresCase[index] ??= !run.preview && !run.rehearsal && ignoresCase?.(run) === true;
-    return run.records.compareKeys(String(index), keyFields, rows, sources, this.ignoresCase[index]);
+  /** Reserves the rows of the records that the step `changed` has just skipped, which are never mapped. */
+  reserve(passed: readonly number[]): void {
+    this.targets.forEach(({ changedKey }, index) => {
+      const collation = changedKey && this.collationOf(index);
+      if (!collation) return;
+      this.run.records.reserveKeys(String(index), collation, changedKey, passed);
+      this.held[index] ??= { rows: [], sources: [] };
+    });
+  }
+
+  private compare(index: number, { keyFields = [] }: TableWriter, { rows, sources }: Rows): { repeated: number[]; colliding: number[] } {
+    return this.run.records.compareKeys(String(index), keyFields, rows, sources, this.collationOf(index, rows[0]));
+  }
+
+  /** A preview and a rehearsal must not depend on the target's database. A `row` with a key of numbers saves the query. */
+  private collationOf(index: number, row?: Data): KeyCollation | undefined {
+    const { run, collations } = this;
+    const { keyFields = [], collation } = this.targets[index]!.writer as TableWriter;
+    const isNumeric = (value: Data): boolean => (typeof value === "object" && value !== null ? Object.values(value).every(isNumeric) : typeof value === "number");
+    if (run.preview || run.rehearsal || (row !== undefined && keyFields.every((name) => isNumeric(row[name])))) return undefined;
+    if (!collations.has(index)) collations.set(index, collation?.(run));
+    return collations.get(index);
   }
 
   private rowsOf(items: Item[], index: number, earlier: Rows | undefined, pipeline: { metaOf: (item: Item) => Meta }): Rows {
@@ -82,24 +100,23 @@ export class RepeatedKeys {
   private digestAt(index: number, { rows, sources }: Rows, row: number): string {
     const writer = this.targets[index]!.writer as TableWriter;
     // A resend succeeds after a change of the collation.
-    const ignoresCase = (this.ignoresCase[index] ??= writer.ignoresCase?.(this.run) === true);
-    return digestOf(this.run.records, [writer.keyOf?.(rows[row]), sources[row], ignoresCase]);
+    return digestOf(this.run.records, [writer.keyOf?.(rows[row]), sources[row], this.collationOf(index, rows[row])?.equal]);
   }
 
   private reject(item: Item, index: number, all: Rows, row: number): void {
     if (item.problem !== undefined) return;
     const target = this.targets[index]!;
-    item.problem = problemOf(collisionOf(target, all.rows[row], all.sources[row]), `targets.${target.name}`, item.line);
+    item.problem = problemOf(collisionOf(target, all.rows[row], all.sources[row], this.collations.get(index)), `targets.${target.name}`, item.line);
     item.collision = this.digestAt(index, all, row);
     item.results = undefined;
   }
 }
 
-function collisionOf({ writer, sourceKeys }: Target, row: Data, source: Data): Invalid {
-  const { keyFields = [], ignoresCase } = writer as TableWriter;
+function collisionOf({ writer, sourceKeys }: Target, row: Data, source: Data, collation: KeyCollation | undefined): Invalid {
+  const { keyFields = [] } = writer as TableWriter;
   const { columns = [], remedy } = sourceKeys ?? {};
   const values = Object.fromEntries(columns.map((name, i) => [name, columns.length === 1 ? source : source[i]]));
   const key = sourceKeys ? describeValues(values) : describeValues(row, keyFields);
-  const remedies = ["correct the input", remedy, ignoresCase && "use a collation that distinguishes case"].filter(Boolean).join(", or ");
+  const remedies = ["correct the input", remedy, collation && "use a collation that distinguishes case and accents"].filter(Boolean).join(", or ");
   return new Invalid(`the key ${key} differs from that of an earlier record, but would overwrite its row; ${remedies}`);
 }

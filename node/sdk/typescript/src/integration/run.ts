@@ -154,6 +154,7 @@ class Attempt implements ItemDetails {
     this.delivery = new Delivery(info, integration, this.plan, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, reopened, blocked });
     this.mirror?.open(info, (item) => pipeline.metaOf(item));
     this.repeatedKeys = new RepeatedKeys(info, integration.targets);
+    if (pipeline.comparison) pipeline.comparison.onSkipped = (others) => { this.repeatedKeys.reserve(others); };
     this.rowWriters = RowWriters.of(info, integration, pipeline);
     if (this.backlog) pipeline.comparison!.postponesClaims = true;
     this.batches = read()[Symbol.iterator]();

@@ -1,5 +1,6 @@
 import { hash, ServiceError, type SqlExecutor } from "@signalbox/sdk";
 import { deferrable } from "./background";
+import { keyCollation } from "./collation";
 import { createTable } from "./createtable";
 import { Invalid } from "./errors";
 import { type Intent, withIntent } from "./intent";
@@ -9,7 +10,7 @@ import { checkNoNul, describeValues, detailsOf, isUnrepresentable } from "./refu
 import { Statements, type TableColumn, type TableName } from "./statements";
 import { noOmissions, type Omissions, omissionsOf } from "./tablecatalog";
 import { engineReachOf } from "./tableengines";
-import { inKeyOrder, type KeyedTable, keyIgnoresCase, keyText, type Plan, type Write } from "./tablekeys";
+import { inKeyOrder, type KeyedTable, keyText, type Plan, type Write } from "./tablekeys";
 import { atomically, executorOf, inQueryTransaction } from "./transaction";
 import type { Data, EngineReach, RunInfo, Writer } from "./types";
 
@@ -241,7 +242,7 @@ export function toTable(options: TableOptions): Writer {
   if (mode === "mirror" && options.mirror) writer.mirroring = mirroringOf(options, options.mirror);
   if (mode !== "insert") {
     writer.keyFields = replaces ? ["key"] : key;
-    if (driver === "mysql") writer.ignoresCase = (run) => !isFakeDatabase(connection) && keyIgnoresCase(executorOf(run, connection), table);
+    writer.collation = (run) => (isFakeDatabase(connection) ? undefined : keyCollation(executorOf(run, connection), table.name, key, replaces ? "key" : undefined));
     writer.keyOf = (result) => keyText(replaces ? result.key : result, key);
     writer.check = (result) => {
       const row = replaces ? result.key : result;

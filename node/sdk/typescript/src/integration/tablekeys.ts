@@ -42,15 +42,6 @@ const savepoint = "SAVEPOINT signalbox_keys";
 
 export const keyText = (row: Data, key: readonly string[]): string => JSON.stringify(key.map((name) => row[name]));
 
-const collations = `SELECT column_name AS name, collation_name AS rules FROM information_schema.columns
-WHERE table_schema = COALESCE(NULLIF(:schema, ''), DATABASE()) AND table_name = :table AND collation_name IS NOT NULL`;
-
-/** Reports whether a key in MySQL has text columns, all of which ignore case. */
-export function keyIgnoresCase(db: SqlExecutor, { name: { schema = "", table }, key }: KeyedTable): boolean {
-  const texts = db.query(collations, { schema, table }).filter((column) => key.some(({ name }) => name.toLowerCase() === String(column.name).toLowerCase()));
-  return texts.length > 0 && texts.every(({ rules }) => String(rules).endsWith("_ci"));
-}
-
 /** No collation applies to them. */
 function areIntegers(keys: Data[], columns: readonly TableColumn[]): boolean {
   for (const { name } of columns) for (let i = 0, n = keys.length; i < n; i++) if (!Number.isSafeInteger(keys[i][name])) return false;

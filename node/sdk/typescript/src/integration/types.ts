@@ -1,4 +1,5 @@
 import type { Ctx, SqlExecutor } from "@signalbox/sdk";
+import type { KeyCollation } from "./collation";
 import type { ShapeChanged } from "./errors";
 import type { Mirroring } from "./mirror";
 import type { Records } from "./node";
@@ -175,8 +176,8 @@ export interface TableWriter {
   keyOf?: (result: Data) => unknown;
   /** The fields of a result that form that key. */
   keyFields?: readonly string[];
-  /** Reports whether the table finds keys equal that differ only in case. */
-  ignoresCase?: (run: RunInfo) => boolean;
+  /** Returns the letters that the table finds equal in its key, if any. */
+  collation?: (run: RunInfo) => KeyCollation | undefined;
   /** Set if it removes the rows that a complete input lacks. */
   mirroring?: Mirroring;
   engineReach?: (run: RunInfo) => EngineReach;
@@ -240,6 +241,8 @@ export interface Target {
   mapsUnchanged?: boolean;
   writer: Writer;
   sourceKeys?: SourceKeys;
+  /** For each column of a table's key, the index of the field that it copies from the key of the step `changed`. */
+  changedKey?: readonly number[];
   response?: TargetResponse;
   late?: LateTarget;
 }

@@ -9,6 +9,6 @@ targets:
     connection: db
     sql: {driver: postgres, table: people, mode: upsert, key: [id]}
     fields:
-      - {to: id, value: {from: id}}
+      - {to: id, value: {from: id}, exact: true}
       - {to: email, value: {from: email}, required: true, retain: true}
       - {to: city, value: {from: city}, retain: true}

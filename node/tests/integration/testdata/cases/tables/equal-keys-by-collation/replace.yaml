@@ -10,5 +10,5 @@ targets:
     each: emails[]
     sql: {driver: postgres, table: people, mode: replace, key: [id]}
     fields:
-      - {to: id, value: id}
+      - {to: id, value: id, exact: true}
       - {to: email, value: "emails[]"}

@@ -1,0 +1,10 @@
+version: 1
+name: people
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+targets:
+  - name: people
+    connection: db
+    sql: {driver: mysql, table: people, mode: upsert, key: [shop, name]}
+    fields: [{to: shop, value: shop}, {to: name, value: name}, {to: n, value: n, type: integer}]
