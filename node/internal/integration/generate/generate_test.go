@@ -154,7 +154,7 @@ func TestProblems(t *testing.T) {
 		{step("{name: a, compute: {op: sum, args: a}}"), "steps.0.compute.args.0 list_required"},
 		{step("{name: a, compute: {from: b, default: 1.125}}, {name: c, compute: {op: abs, args: $a}}"), "steps.1.compute.args.0 notation_mixed"},
 		{step("{name: a, compute: {op: abs, args: b}}, {name: c, compute: {template: '{d}{$a}'}}, {name: e, compute: {from: $c, read: comma}}"), "steps.2.compute notation_mixed"},
-		{step("{group: {by: a}}, {group: {by: b}}"), "steps.1.group duplicate"},
+		{step("{group: {by: a}}, {group: {by: b}}"), "steps.1.group duplicate; targets.0.unchanged group_unchanged"},
 		{field("{to: sku, value: a}"), "targets.0.fields.0.to request_field"},
 		{field("{to: json.a, value: 'b[].c'}"), "targets.0.fields.0.value field_repeated"},
 		{field("{to: json.a, value: a}, {to: json.a.b, value: b}"), "targets.0.fields.1.to field_conflict"},

@@ -58,7 +58,8 @@ func (g *generator) setSourceKeys(t *target, o *object) {
 func (g *generator) setChangedKey(t *target, o *object) {
 	at := g.changedIndex()
 	mayExclude := func(s model.Step) bool { return s.Filter != nil || s.Lookup != nil && s.Lookup.OnMissing == "skip" }
-	if at < 0 || g.grouped || slices.ContainsFunc(g.m.Steps[at:], mayExclude) || t.When != nil || t.Otherwise || t.Each != "" {
+	hasRowPerRecord := !g.grouped && t.When == nil && !t.Otherwise && t.Each == ""
+	if at < 0 || !hasRowPerRecord || slices.ContainsFunc(g.m.Steps[at:], mayExclude) {
 		return
 	}
 	var positions []int
