@@ -45,8 +45,8 @@ WHERE table_schema = COALESCE(NULLIF(:schema, ''), DATABASE()) AND table_name = 
 function inMysql(db: SqlExecutor, { schema = "", table }: TableName, name: string): Letters[] {
   const [column] = db.query(mysqlColumn, { schema, table, name });
   if (column === undefined) return [];
-  const text = (param: string): string => `CONVERT(${param} USING ${quoteName(String(column.encoding), "mysql")}) COLLATE ${quoteName(String(column.rules), "mysql")}`;
-  // A letter that the character set lacks becomes a question mark.
+  const text = (param: string): string => `CONVERT(CONVERT(${param} USING utf8mb4) USING ${quoteName(String(column.encoding), "mysql")}) COLLATE ${quoteName(String(column.rules), "mysql")}`;
+  // A letter that the character set lacks becomes a question mark. MySQL would reject it in a parameter that is converted directly.
   return confirmed(db, letters, (a, b) => `${text(a)} = ${text(b)} AND LOCATE('?', ${text(a)}) = 0`);
 }
 
