@@ -85,6 +85,7 @@ type columnState struct {
 	confirming  int      // values that are valid only in the configured notation
 	opposing    int      // records with a value that is valid only in the other reading
 	lastOpposed Position // of those
+	isTyped     bool     // the sender has parsed this column, so invalid text rejects only its record
 }
 
 func (s *columnState) isSettled() bool {
@@ -138,10 +139,8 @@ func (s *columnState) add(at Position, value any) {
 	s.values++
 	switch v := value.(type) {
 	case json.Number:
-		// The sender has parsed this column, so its text cells are exceptions.
-		if s.Read == Plain || IsDecimalMark(s.Read) && strings.Contains(v.String(), ".") {
-			s.confirming++
-		}
+		// A number says nothing about the notation of text.
+		s.isTyped = s.isTyped || s.Read == Plain || IsDecimalMark(s.Read) && strings.Contains(v.String(), ".")
 	case string:
 		s.addText(at, v)
 	}
@@ -190,7 +189,7 @@ func (c *Check) Conflicts() []Conflict {
 		case column.Misread == nil:
 			column.Misread = c.misreadElsewhere(column.Read)
 		}
-		if column.Misread != nil || column.confirming == 0 && len(column.Examples) == proof {
+		if column.Misread != nil || column.confirming == 0 && !column.isTyped && len(column.Examples) == proof {
 			conflicts = append(conflicts, column.Conflict)
 		}
 	}

@@ -99,6 +99,8 @@ func TestConflicts(t *testing.T) {
 		"two values of one record":     {number, "3 12.50+0.5", "", 2},
 		"misread in the same record":   {number, "12.50+2.375", "0", 1},
 		"number cells":                 {number, "12.50 0.5 #1.5 7", "", 4},
+		"number cells and a misread":   {number, strings.Repeat("#1.5 ", 12) + "2.5 1.250", "0", 14},
+		"numbers without a mark":       {[]string{notation.Plain}, "#11 2,5 1.250", "0", 3},
 		"integer cells":                {number, "#3125 12.50 0.5", "0", 3},
 		"one of several columns":       {numbers, "1,5;52.52;1 2,5;9.5;2", "1", 2},
 		"misread in another column":    {numbers, "12.50;1;1 2;2.375;1", "0", 2},
