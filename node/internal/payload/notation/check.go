@@ -65,6 +65,8 @@ type Conflict struct {
 	Column
 	Examples []Example `json:"examples"`          // they are not valid in the configured notation
 	Misread  *Example  `json:"misread,omitempty"` // it is valid in both; it can be from another column
+	// ByDelimiter means that the table's delimiter contradicts the notation, instead of Examples.
+	ByDelimiter bool `json:"byDelimiter,omitempty"`
 }
 
 const (
@@ -94,6 +96,9 @@ func (s *columnState) isSettled() bool {
 
 // Check collects the evidence of one input.
 type Check struct {
+	// CommaSeparated means that commas were detected between the columns, which suggests a decimal point.
+	CommaSeparated bool
+
 	columns []columnState
 	open    int // columns that are not settled
 }
@@ -193,7 +198,21 @@ func (c *Check) Conflicts() []Conflict {
 			conflicts = append(conflicts, column.Conflict)
 		}
 	}
+	if conflicts == nil && c.CommaSeparated {
+		return c.delimiterConflicts()
+	}
 	return conflicts
+}
+
+// delimiterConflicts returns the first column with an ambiguous value, unless the input confirms the decimal comma.
+func (c *Check) delimiterConflicts() []Conflict {
+	misread := c.misreadElsewhere("comma")
+	for _, column := range c.columns {
+		if misread != nil && column.Misread == misread {
+			return []Conflict{{Column: column.Column, Examples: []Example{}, Misread: misread, ByDelimiter: true}}
+		}
+	}
+	return nil
 }
 
 // misreadElsewhere returns an ambiguous value of any column with a notation, unless the input confirms that notation.

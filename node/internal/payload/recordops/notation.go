@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"strings"
 
 	"signalbox.internal/node/internal/payload/notation"
 	"signalbox.internal/node/internal/payload/records"
@@ -64,7 +65,7 @@ func findMismatch(ctx context.Context, source records.Source, options records.Op
 			return nil, err
 		}
 		check := notation.NewCheck(a.Columns)
-		err = examine(ctx, d, check, a.Input.SkipLast)
+		err = examine(ctx, d, check, a.Input)
 		if _, unavailable := errors.AsType[*records.ReadError](err); unavailable || ctx.Err() != nil {
 			return nil, err
 		}
@@ -79,8 +80,9 @@ func findMismatch(ctx context.Context, source records.Source, options records.Op
 }
 
 // examine passes the records of a document to a check, except for the lines below its table.
-func examine(ctx context.Context, d records.Document, check *notation.Check, skipLast int) error {
-	rows := body{Document: d, skipLast: skipLast}
+func examine(ctx context.Context, d records.Document, check *notation.Check, input openArgs) error {
+	rows := body{Document: d, skipLast: input.SkipLast}
+	detectsDelimiter := input.Delimiter == "" || input.Delimiter == "auto"
 	var current recordValues
 	for number := 1; !check.Done(); number++ {
 		record, err := rows.Next()
@@ -93,8 +95,15 @@ func examine(ctx context.Context, d records.Document, check *notation.Check, ski
 		if number%batchRecords == 0 && ctx.Err() != nil {
 			return ctx.Err()
 		}
+		check.CommaSeparated = check.CommaSeparated || detectsDelimiter && isCommaSeparated(record)
 		current.set(d.Format, record.Value)
 		check.Add(notation.Position{Record: number, Line: record.Line}, &current)
 	}
 	return nil
+}
+
+// isCommaSeparated reports whether a comma separates the cells of a row. A table with one column shows no delimiter.
+func isCommaSeparated(record records.Record) bool {
+	isQuotedCell := strings.HasPrefix(record.Raw, `"`) && strings.Count(record.Raw, `"`) == 2 && strings.HasSuffix(strings.TrimSpace(record.Raw), `"`)
+	return record.Delimiter == ',' && record.Err == nil && strings.Contains(record.Raw, ",") && !isQuotedCell
 }

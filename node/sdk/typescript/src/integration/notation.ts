@@ -29,6 +29,7 @@ interface Example {
 interface Conflict extends ColumnNotation {
   examples: Example[];
   misread?: Example;
+  byDelimiter?: boolean;
 }
 
 /** What the rows so far show. */
@@ -60,9 +61,10 @@ const expectations: { readonly [read: string]: string } = {
 /** `unit` is what the positions count. Without it, they are omitted. */
 function describe(conflicts: Conflict[], unit?: string): string {
   const cite = ({ line, value }: Example): string => excerpt(value) + (unit === undefined ? "" : ` in ${unit} ${line}`);
-  return conflicts.slice(0, maxCited).map(({ path, read, examples, misread }) => {
+  return conflicts.slice(0, maxCited).map(({ path, read, examples, misread, byDelimiter }) => {
+    const evidence = byDelimiter ? "the file is separated by commas" : `has ${examples.map(cite).join(" and ")}`;
     const consequence = misread === undefined ? "" : `, so ${cite(misread)} could be misread`;
-    return `the column ${JSON.stringify(path.join("."))} should have ${expectations[read] ?? `the format ${read}`}, but has ${examples.map(cite).join(" and ")}${consequence}`;
+    return `the column ${JSON.stringify(path.join("."))} should have ${expectations[read] ?? `the format ${read}`}, but ${evidence}${consequence}`;
   }).join("; ");
 }
 
@@ -73,7 +75,8 @@ export function notationCheck(columns: readonly ColumnNotation[] = []): Notation
     if (mismatch === null) return;
     const subject = (mismatch.file ?? name) || "the input";
     const details = describe(mismatch.conflicts, "line");
-    throw new Invalid(`${subject} has another notation, so this attempt wrote nothing: ${details}; save it with the expected notation, or change source.decimal or source.date_format`);
+    const advice = mismatch.conflicts[0]?.byDelimiter ? 'set source.delimiter to "," if the notation is right, or change source.decimal' : "or change source.decimal or source.date_format";
+    throw new Invalid(`${subject} has another notation, so this attempt wrote nothing: ${details}; save it with the expected notation, ${advice}`);
   };
 }
 

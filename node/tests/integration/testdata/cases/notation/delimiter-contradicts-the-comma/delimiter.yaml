@@ -1,0 +1,14 @@
+version: 1
+name: stock
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+  delimiter: ","
+  decimal: comma
+targets:
+  - name: stock
+    connection: db
+    sql: {driver: postgres, table: stock, mode: upsert, key: sku}
+    fields:
+      - {to: sku, value: sku}
+      - {to: qty, value: qty, type: decimal}
