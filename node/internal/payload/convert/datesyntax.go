@@ -27,8 +27,8 @@ var (
 	// The groups are day, and either clock or offset.
 	dayAndClockSyntax = lazyPattern(`(?i)^(` + lineClass + `+?)(?:(?:T|,? +)(\d\d?:` + lineClass + `*)|(Z|[-+]\d\d:\d\d))$`)
 	hl7Syntax         = lazyPattern(`^(\d{4})(\d\d)(\d\d)(?:(\d\d)(?:(\d\d)(\d\d(?:\.\d+)?)?)?)?([-+]\d{4})?$`)
-	unixSyntax        = lazyPattern(`^(\d{1,11})(?:\.(\d{1,9}))?$`)
-	unixMilliSyntax   = lazyPattern(`^(\d{1,11})(\d{3})$`)
+	unixSyntax        = lazyPattern(`^(\d{1,11}|-\d{5,10})(?:\.(\d{1,9}))?$`) // -1 and -9999 are placeholders
+	unixMilliSyntax   = lazyPattern(`^(?:(\d{1,11}|-\d{2,11})(\d{3})|0)$`)
 
 	clockOfPattern    = lazyPattern(` HH?:mm(:ss)?$`)
 	quotedInPattern   = lazyPattern(`'[^']*'`)
@@ -190,7 +190,12 @@ func unixTime(syntax *regexp.Regexp) dateReader {
 		if parts == nil {
 			return timestamp{}, false, nil
 		}
-		t, err := timestampAt(int64(nearestFloat(parts[1])), strings.TrimRight(parts[2], "0"), "Z")
+		seconds, fraction := int64(nearestFloat(cmp.Or(parts[1], "0"))), strings.TrimRight(parts[2], "0")
+		if word[0] == '-' && fraction != "" { // a timestamp's fraction counts forward
+			rest := strconv.Itoa(integerOf("1"+zeros(len(fraction))) - integerOf(fraction))
+			seconds, fraction = seconds-1, zeros(len(fraction)-len(rest))+rest
+		}
+		t, err := timestampAt(seconds, fraction, "Z")
 		return t, err == nil, err
 	}
 }
