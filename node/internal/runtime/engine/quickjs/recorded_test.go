@@ -87,7 +87,8 @@ func TestRecordedConversions(t *testing.T) {
 		one := recorded[i]
 		for j, got := range outcomes {
 			calls++
-			if got == one.outcomes[j] || isCorrected(one.outcomes[j], got) || countsSpaces(one.function, one.calls[j]) || one.tookNilForValue(j) {
+			if got == one.outcomes[j] || isCorrected(one.outcomes[j], got) || countsSpaces(one.function, one.calls[j]) || one.tookNilForValue(j) ||
+				one.rejectedEpoch(j) {
 				continue
 			}
 			if differences++; differences <= maxDifferences {
@@ -118,6 +119,11 @@ func (r recording) tookNilForValue(call int) bool {
 	isAffected := func(name string) bool { return strings.HasPrefix(r.function, name) }
 	return strings.Contains(strings.Join(r.calls[call], ""), `{"@nil": "true"}`) &&
 		slices.ContainsFunc([]string{`comparison("empty"`, "fn.count", "fn.first", "toJson"}, isAffected)
+}
+
+// rejectedEpoch reports whether a call has passed 0 in the format unix_ms, which the release rejected.
+func (r recording) rejectedEpoch(call int) bool {
+	return strings.Contains(r.function, `"unix_ms"`) && strings.Trim(r.calls[call][0], `" `) == "0"
 }
 
 func (r recording) title() string {
