@@ -91,13 +91,14 @@ type columnState struct {
 }
 
 func (s *columnState) isSettled() bool {
-	return s.confirming >= s.opposing+lead || s.Read == Plain && s.opposing == 0 && s.values >= plainValues
+	isDefault := s.Read == Plain || s.Read == Unknown && s.Misread == nil
+	return s.confirming >= s.opposing+lead || isDefault && s.opposing == 0 && s.values >= plainValues
 }
 
 // Check collects the evidence of one input.
 type Check struct {
-	// CommaSeparated means that commas were detected between the columns, which suggests a decimal point.
-	CommaSeparated bool
+	CommaSeparated bool // the table's delimiter suggests a decimal point
+	DelimiterIsSet bool // it is intended, so it does not contradict a decimal comma
 
 	columns []columnState
 	open    int // columns that are not settled
@@ -189,6 +190,8 @@ func (c *Check) Conflicts() []Conflict {
 	for _, column := range c.columns {
 		isOutvoted := column.opposing > column.confirming
 		switch {
+		case column.Read == Unknown:
+			continue
 		case !isOutvoted:
 			column.Misread = nil
 		case column.Misread == nil:
@@ -198,10 +201,25 @@ func (c *Check) Conflicts() []Conflict {
 			conflicts = append(conflicts, column.Conflict)
 		}
 	}
-	if conflicts == nil && c.CommaSeparated {
+	if conflicts == nil && c.CommaSeparated && !c.DelimiterIsSet {
 		return c.delimiterConflicts()
 	}
 	return conflicts
+}
+
+// ConfirmsPoint reports whether the columns in [Unknown] notation have a decimal point. Each that may have an ambiguous
+// value must confirm it. In a comma-separated table, one column confirms it for those without a contradiction.
+func (c *Check) ConfirmsPoint() (confirmed bool) {
+	for _, column := range c.columns {
+		switch {
+		case column.Read != Unknown:
+		case column.confirming > column.opposing:
+			confirmed = true
+		case column.opposing > 0, !c.CommaSeparated && (column.Misread != nil || column.isSettled()):
+			return false
+		}
+	}
+	return confirmed
 }
 
 // delimiterConflicts returns the first column with an ambiguous value, unless the input confirms the decimal comma.

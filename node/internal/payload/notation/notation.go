@@ -25,18 +25,22 @@ const (
 // Plain is the notation of numbers without a configured mark: a decimal point, and no thousands separators.
 const Plain = "plain"
 
+// Unknown is [Plain] in a table. The conversion rejects 1.250 unless the table confirms the point, so a contradiction
+// does not fail the input.
+const Unknown = "unknown"
+
 // Classifier returns the evidence of a trimmed value.
 type Classifier func(value string) Evidence
 
-// ClassifierOf returns the classifier for point, comma, [Plain] or a date pattern. It returns nil for a notation that
-// cannot be mistaken for another one, such as a pattern that starts with the year.
+// ClassifierOf returns the classifier for point, comma, [Plain], [Unknown] or a date pattern. It returns nil for a
+// notation that cannot be mistaken for another one, such as a pattern that starts with the year.
 func ClassifierOf(notation string) Classifier {
 	switch notation {
 	case "point":
 		return numbers('.', ',')
 	case "comma":
 		return numbers(',', '.')
-	case Plain:
+	case Plain, Unknown:
 		return plainNumbers(numbers('.', ','))
 	}
 	return dates(notation)

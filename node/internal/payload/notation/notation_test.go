@@ -41,7 +41,7 @@ func TestEvidence(t *testing.T) {
 			}
 		}
 	}
-	for _, read := range []string{"", "unknown", "auto", "unix", "hl7", "yyyy/MM/dd", "dd-MMM-yyyy", "MMM d, yyyy"} {
+	for _, read := range []string{"", "auto", "unix", "hl7", "yyyy/MM/dd", "dd-MMM-yyyy", "MMM d, yyyy"} {
 		if notation.ClassifierOf(read) != nil {
 			t.Errorf("%q is checked, although it cannot be mistaken", read)
 		}

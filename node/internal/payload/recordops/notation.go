@@ -3,7 +3,6 @@ package recordops
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"strings"
@@ -18,14 +17,15 @@ type notationArgs struct {
 	Columns []notation.Column `json:"columns"`
 }
 
-// mismatch is a file with columns in another notation.
-type mismatch struct {
+// inputVerdict has the first file with columns in another notation, if there is one.
+type inputVerdict struct {
 	File      string              `json:"file,omitempty"` // of an archive
-	Conflicts []notation.Conflict `json:"conflicts"`
+	Conflicts []notation.Conflict `json:"conflicts,omitempty"`
+	Point     bool                `json:"point"` // every file confirms the decimal point
 }
 
-// checkNotation returns the first file of an input that has another notation, or null. It reads each file only until
-// all columns have shown the configured one.
+// checkNotation returns the verdict on an input. It reads each file only until all columns have shown the configured
+// notation.
 func (s *session) checkNotation(ctx context.Context, a notationArgs) (any, error) {
 	content := io.NewSectionReader(bytes.NewReader(s.input), 0, int64(len(s.input)))
 	if a.Input.Blob.ID != "" {
@@ -38,8 +38,8 @@ func (s *session) checkNotation(ctx context.Context, a notationArgs) (any, error
 	if err != nil {
 		return nil, err
 	}
-	found, err := findMismatch(ctx, source, options, a)
-	if found != nil {
+	found, err := examineFiles(ctx, source, options, a)
+	if found.Conflicts != nil {
 		return found, nil
 	}
 	if ctx.Err() != nil {
@@ -49,32 +49,34 @@ func (s *session) checkNotation(ctx context.Context, a notationArgs) (any, error
 		return nil, readError(err)
 	}
 	// The run reports invalid content when it reaches it.
-	return json.RawMessage("null"), nil
+	return found, nil
 }
 
-func findMismatch(ctx context.Context, source records.Source, options records.Options, a notationArgs) (*mismatch, error) {
+func examineFiles(ctx context.Context, source records.Source, options records.Options, a notationArgs) (inputVerdict, error) {
 	file, err := records.Open(ctx, source, options)
 	if err != nil {
-		return nil, err
+		return inputVerdict{}, err
 	}
 	defer file.Close()
 	file.UseTextRows()
+	verdict := inputVerdict{Point: true}
 	for {
 		d, err := file.Next()
 		if err != nil {
-			return nil, err
+			return verdict, err
 		}
 		check := notation.NewCheck(a.Columns)
 		err = examine(ctx, d, check, a.Input)
 		if _, unavailable := errors.AsType[*records.ReadError](err); unavailable || ctx.Err() != nil {
-			return nil, err
+			return verdict, err
 		}
+		verdict.Point = verdict.Point && check.ConfirmsPoint()
 		// The records before damaged content would be written, so their evidence counts.
 		if conflicts := check.Conflicts(); conflicts != nil {
-			return &mismatch{File: d.Entry, Conflicts: conflicts}, nil
+			return inputVerdict{File: d.Entry, Conflicts: conflicts}, nil
 		}
 		if err != nil {
-			return nil, err
+			return verdict, err
 		}
 	}
 }
@@ -82,7 +84,7 @@ func findMismatch(ctx context.Context, source records.Source, options records.Op
 // examine passes the records of a document to a check, except for the lines below its table.
 func examine(ctx context.Context, d records.Document, check *notation.Check, input openArgs) error {
 	rows := body{Document: d, skipLast: input.SkipLast}
-	detectsDelimiter := input.Delimiter == "" || input.Delimiter == "auto"
+	check.DelimiterIsSet = input.Delimiter != "" && input.Delimiter != "auto"
 	var current recordValues
 	for number := 1; !check.Done(); number++ {
 		record, err := rows.Next()
@@ -95,7 +97,7 @@ func examine(ctx context.Context, d records.Document, check *notation.Check, inp
 		if number%batchRecords == 0 && ctx.Err() != nil {
 			return ctx.Err()
 		}
-		check.CommaSeparated = check.CommaSeparated || detectsDelimiter && isCommaSeparated(record)
+		check.CommaSeparated = check.CommaSeparated || isCommaSeparated(record)
 		current.set(d.Format, record.Value)
 		check.Add(notation.Position{Record: number, Line: record.Line}, &current)
 	}

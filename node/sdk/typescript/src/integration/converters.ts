@@ -2,6 +2,7 @@
 import { json } from "@signalbox/sdk";
 import { nodeFunction } from "./convertnative";
 import { isLongNumber, isNil, text } from "./convertpaths";
+import { hasPoint } from "./decimalpoint";
 import { pure } from "./formula";
 import type { Data } from "./types";
 
@@ -35,7 +36,7 @@ export interface BooleanOptions extends FieldOptions {
 }
 
 export interface NumberOptions extends FieldOptions {
-  /** The source's decimal mark; plain notation by default. unknown is plain notation without values such as 1.250. */
+  /** The source's decimal mark; plain notation by default. unknown is plain notation in which 1.250 needs an input that confirms the point. */
   decimal?: "comma" | "point" | "unknown";
   /** The value may be an identifier, so a leading zero, a plus sign, a space and an exponent are invalid. */
   guessed?: boolean;
@@ -80,11 +81,19 @@ export const toText = (label: string, options: TextOptions = {}): Converter => n
 /** Reads true, yes, y, t, on, 1 and their opposites. */
 export const toBoolean = (label: string, options: BooleanOptions = {}): Converter => nodeFunction("toBoolean", 1, { label, options, bits: true });
 
+function numberConverter(name: string, label: string, options: NumberOptions): Converter {
+  const settings = { label, options, bits: true };
+  if (options.decimal !== "unknown") return nodeFunction(name, 1, settings);
+  let plain: Converter | undefined;
+  const withPoint = (): Converter => (plain ??= nodeFunction(name, 1, { ...settings, options: { ...options, decimal: undefined } }));
+  return nodeFunction(name, 1, { ...settings, fallback: () => (hasPoint() ? withPoint() : undefined) });
+}
+
 /** Reads a number, and rejects it if the target would change its value. */
-export const toDecimal = (label: string, options: NumberOptions = {}): Converter => nodeFunction("toDecimal", 1, { label, options, bits: true });
+export const toDecimal = (label: string, options: NumberOptions = {}): Converter => numberConverter("toDecimal", label, options);
 
 /** Like toDecimal, and rejects a fraction. */
-export const toInteger = (label: string, options: NumberOptions = {}): Converter => nodeFunction("toInteger", 1, { label, options, bits: true });
+export const toInteger = (label: string, options: NumberOptions = {}): Converter => numberConverter("toInteger", label, options);
 
 /** Reads a date. A time other than midnight is invalid. */
 export const toDate = (label: string, options: DateOptions = {}): Converter => nodeFunction("toDate", 1, { label, options });

@@ -32,6 +32,8 @@ interface Settings {
   bits?: boolean;
   /** The result if the first two arguments are the same object, which then need not be a single value. */
   ifSame?: boolean | undefined;
+  /** Returns the function that gets rejected arguments instead, if any. */
+  fallback?: () => NodeFunction | undefined;
 }
 
 /** The arity of a function that reads all its arguments. */
@@ -51,7 +53,7 @@ function bitsOf({ base64 }: Data): string | undefined {
 const encode = (value: Data): unknown => (typeof value === "string" || value === undefined || value === null ? value : [value.toString()]);
 
 /** Returns a function of the node that reads its first `arity` arguments. Each must be a single value. */
-export function nodeFunction(name: string, arity: number, { label, options, bits = false, ifSame }: Settings = {}): NodeFunction {
+export function nodeFunction(name: string, arity: number, { label, options, bits = false, ifSame, fallback }: Settings = {}): NodeFunction {
   const { bind, call } = (globalThis as unknown as Engine).__signalbox.conversions;
   const spec = JSON.stringify({ name, options });
   const single = (value: unknown): unknown => (isStructure(value) ? (bits ? bitsOf(value) : undefined) ?? textOf(value, label ?? "") : value);
@@ -62,6 +64,8 @@ export function nodeFunction(name: string, arity: number, { label, options, bits
     const { value, rejection, syntax } = call(spec, JSON.stringify(args.map(encode)));
     if (syntax !== undefined) throw new SyntaxError(syntax);
     if (rejection === undefined) return value;
+    const other = fallback?.();
+    if (other) return other(...args);
     const reason = rejection.map(([role, part]) => roles[role](part)).join("");
     throw new Invalid(label === undefined ? reason : `${label}: ${reason}`);
   });

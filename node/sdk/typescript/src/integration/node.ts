@@ -5,7 +5,7 @@ import type { KeyCollation } from "./collation";
 import type { Problem } from "./item";
 import type { Begun, Ledger } from "./ledger";
 import type { MirrorCall } from "./mirrorcall";
-import type { ColumnNotation, Mismatch, RowVerdict } from "./notation";
+import type { ColumnNotation, InputVerdict, RowVerdict } from "./notation";
 import type { Batch, Data, HeaderField } from "./types";
 import type { Expectation, Judged, Verdict } from "./verdict";
 
@@ -124,8 +124,8 @@ export class Records {
   }
 
   /** Reads ahead in a blob, or else in the call's input, until each column has shown its notation. */
-  checkNotation(input: object, columns: readonly ColumnNotation[]): Mismatch | null {
-    return host("records.checkNotation", { session: this.#session, args: { input, columns } }) as Mismatch | null;
+  checkNotation(input: object, columns: readonly ColumnNotation[]): InputVerdict {
+    return host("records.checkNotation", { session: this.#session, args: { input, columns } }) as InputVerdict;
   }
 
   /** Adds rows to the check of a scope, after the `first` earlier ones. */

@@ -1,13 +1,14 @@
 // Fails an input whose numbers or dates are written in another notation. Some of its values would be valid in
 // both, and be stored with the wrong meaning.
 import { excerpt } from "./convertpaths";
+import { notePoint } from "./decimalpoint";
 import { Invalid } from "./errors";
 import type { Data, RunInfo } from "./types";
 
 /** A field of the source that is read as a number or date. */
 export interface ColumnNotation {
   path: readonly string[];
-  /** point, comma, plain or a date pattern. */
+  /** point, comma, plain, unknown or a date pattern. */
   read: string;
   /** How its text is changed before it is read. */
   edits?: readonly { part?: TextPart; old?: string; new?: string; before?: string; after?: string }[];
@@ -39,11 +40,13 @@ export interface RowVerdict {
   done: boolean;
 }
 
-/** The columns of a file that prove another notation. */
-export interface Mismatch {
+/** What an input shows. `conflicts` are the columns of a file that prove another notation. */
+export interface InputVerdict {
   /** The entry of an archive. */
   file?: string;
-  conflicts: Conflict[];
+  conflicts?: Conflict[];
+  /** Its values confirm the decimal point. */
+  point: boolean;
 }
 
 /** Throws Invalid if an input has another notation. `name` is that of its file, or empty. */
@@ -71,11 +74,13 @@ function describe(conflicts: Conflict[], unit?: string): string {
 /** Returns the check of some columns. */
 export function notationCheck(columns: readonly ColumnNotation[] = []): NotationCheck {
   return (run, input, name) => {
-    const mismatch = columns.length === 0 ? null : run.records.checkNotation(input, columns);
-    if (mismatch === null) return;
-    const subject = (mismatch.file ?? name) || "the input";
-    const details = describe(mismatch.conflicts, "line");
-    const advice = mismatch.conflicts[0]?.byDelimiter ? 'set source.delimiter to "," if the notation is right, or change source.decimal' : "or change source.decimal or source.date_format";
+    if (columns.length === 0) return;
+    const { file, conflicts, point } = run.records.checkNotation(input, columns);
+    notePoint(point);
+    if (conflicts === undefined) return;
+    const subject = (file ?? name) || "the input";
+    const details = describe(conflicts, "line");
+    const advice = conflicts[0]?.byDelimiter ? 'set source.delimiter to "," if the notation is right, or change source.decimal' : "or change source.decimal or source.date_format";
     throw new Invalid(`${subject} has another notation, so this attempt wrote nothing: ${details}; save it with the expected notation, ${advice}`);
   };
 }

@@ -1,5 +1,6 @@
 // Runs an integration up to its writers.
 import type { Ctx } from "@signalbox/sdk";
+import { forgetPoint } from "./decimalpoint";
 import type { Item } from "./item";
 import { Records } from "./node";
 import { Pipeline } from "./pipeline";
@@ -52,6 +53,7 @@ export function previewOf(run: RunInfo, integration: Integration, batches: Itera
 
 /** Returns what each step and target would get for some records, and writes nothing. It is meant for tests. */
 export function preview(ctx: Ctx, records: Data[], integration: Integration, meta: Partial<Meta> = {}): Preview {
+  forgetPoint();
   const run = { ctx, records: new Records(), preview: true, meta: { run: "preview", time: "2027-03-01T12:00:00Z", ...meta } };
   return previewOf(run, integration, [{ records }]);
 }

@@ -4,6 +4,7 @@ import { Account, describe, type ItemDetails } from "./account";
 import { Backlog, mayPostpone } from "./backlog";
 import { BlockedRecords } from "./blocked";
 import { conceal, setConfidential } from "./confidential";
+import { forgetPoint } from "./decimalpoint";
 import { Delivery } from "./delivery";
 import { Invalid, ShapeChanged, Unrecoverable } from "./errors";
 import type { Item } from "./item";
@@ -366,6 +367,7 @@ export function run(ctx: Ctx, input: unknown, integration: Integration): Counts 
   const plan = planOf(integration);
   const begun = ledger.begin({ name: integration.name, keyPaths: integration.keyPaths, overwrites: plan.overwrites, remembers: plan.remembers });
   setConfidential(begun.confidential === true);
+  forgetPoint();
   const { resend, preview } = begun;
   const meta = resend ? (resend.state as ResendState).meta : metaOf(ctx, input, begun.run, begun.time);
   if (preview && !resend) Object.assign(meta, preview.meta);
