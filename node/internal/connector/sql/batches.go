@@ -21,6 +21,8 @@ type openArgs struct {
 	arguments
 	Size       *int `json:"size"`
 	LocalTimes bool `json:"local_times"`
+	// Numbers names columns whose fractions are JSON numbers instead of text, if their type is numeric.
+	Numbers []string `json:"numbers"`
 }
 
 // ReadQuick implements [connector.Quick] for the queries of integrations.
@@ -74,7 +76,7 @@ func runOpen(ctx context.Context, l *link, call *service.Call, a *openArgs) (jso
 func (s *link) newCursor(ctx context.Context, call *service.Call, a *openArgs) (*cursor, error) {
 	c := &cursor{link: s, id: "cursor_" + rand.Text(), size: min(defaultBatch, s.spec.MaxRows), gate: newGate()}
 	c.blobs = cmp.Or(call.Blobs, service.NewBlobs(nil))
-	c.value = s.dialect.value
+	c.value, c.numbers = s.dialect.value, a.Numbers
 	if a.LocalTimes {
 		c.value = s.localValue
 	}

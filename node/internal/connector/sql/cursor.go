@@ -28,6 +28,8 @@ type cursor struct {
 	gate  gate    // that of tx, if there is one
 	blobs *service.Blobs
 	value func(stored any, typeName string) (any, error)
+	// numbers is [openArgs.Numbers].
+	numbers []string
 
 	stream  *stream           // nil unless the database is still sending
 	spooled *io.SectionReader // nil unless the remaining batches are in blob
@@ -82,6 +84,7 @@ func (c *cursor) start(ctx context.Context, on execer, text string, values []any
 		cancel()
 		return err
 	}
+	scanner.useNumbers(c.numbers)
 	c.stream = &stream{rowScanner: scanner, keys: resultSet{Columns: scanner.names}.keys(), cancel: cancel}
 	if name, twice := duplicate(scanner.names); twice {
 		c.stopStream(ctx)

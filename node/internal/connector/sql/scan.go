@@ -2,7 +2,12 @@ package sql
 
 import (
 	"database/sql"
+	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
+
+	valueshape "signalbox.internal/node/library/shape"
 )
 
 // rowScanner reads the rows of a query and converts their values.
@@ -11,6 +16,7 @@ type rowScanner struct {
 	names, types []string
 	convert      func(v any, typeName string) (any, error)
 	into         []any
+	numbers      []int // the columns whose fractions become JSON numbers
 }
 
 func scanRows(rows *sql.Rows, convert func(v any, typeName string) (any, error)) (*rowScanner, error) {
@@ -40,7 +46,29 @@ func (s *rowScanner) scan(row []any) (size int, err error) {
 		}
 		size += sizeOf(row[i])
 	}
+	for _, i := range s.numbers {
+		row[i] = fractionAsNumber(row[i])
+	}
 	return size, nil
+}
+
+// useNumbers makes the fractions of some columns JSON numbers, if the database calls those columns numeric.
+func (s *rowScanner) useNumbers(names []string) {
+	for i, name := range s.names {
+		isDecimal := func(word string) bool { return strings.Contains(strings.ToUpper(s.types[i]), word) }
+		if slices.Contains(names, name) && slices.ContainsFunc([]string{"DECIMAL", "NUMERIC", "NUMBER", "MONEY"}, isDecimal) {
+			s.numbers = append(s.numbers, i)
+		}
+	}
+}
+
+// fractionAsNumber leaves an integer as text, which means the same in every notation.
+func fractionAsNumber(v any) any {
+	text, _ := v.(string)
+	if number, ok := (valueshape.Notation{}).Number(text); ok && strings.Contains(text, ".") {
+		return json.RawMessage(number)
+	}
+	return v
 }
 
 // all reads the whole result. More than limit rows or maxResult bytes is an error.

@@ -44,17 +44,19 @@ func (g *generator) declareSource() {
 	case !g.limit("source.fields", len(fields), maxFields):
 		return
 	}
+	// Such a source must list some columns for their type, which says nothing about the others.
+	typesColumns := g.m.Source.Decimal == "comma" && readsDatabase(g.m.Source)
 	for i, f := range fields {
 		at := index("source.fields", i)
 		if p := g.fieldPath(at+".path", f.Path); p != nil {
 			o := operand{typ: cmp.Or(g.choice(at+".type", f.Type, types), "text"), notation: fromSource}
-			if isNumber(o.typ) && g.m.Source.Decimal == "comma" && readsDatabase(g.m.Source) {
+			if isNumber(o.typ) && typesColumns {
 				o.notation = plain
 			}
 			o.read = g.fieldNotation(at+".read", o.typ, f.Read)
 			g.declare(p, origin{operand: o, optional: f.Optional})
 		}
-		g.sampled = g.sampled || !f.Optional
+		g.sampled = g.sampled || !f.Optional && !(typesColumns && f.Type != "")
 	}
 }
 

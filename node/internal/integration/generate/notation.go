@@ -157,10 +157,10 @@ func readsDatabase(s model.Source) bool {
 	return s.Query != nil || s.QueryRows || transportOf(s) == "sql"
 }
 
-// requireColumnType rejects a database column that is read with the source's decimal comma, unless it is declared as
-// text. The 2.375 of a numeric column would become 2375.
+// requireColumnType rejects a SQL channel's column that is read with the source's decimal comma, unless it is declared
+// as text. The 2.375 of a numeric column would become 2375.
 func (g *generator) requireColumnType(at string, o operand) {
-	if g.m.Source.Decimal != "comma" || !readsDatabase(g.m.Source) || o.notation&fromSource == 0 {
+	if g.m.Source.Decimal != "comma" || transportOf(g.m.Source) != "sql" || o.notation&fromSource == 0 {
 		return
 	}
 	for _, field := range o.fields {
@@ -169,6 +169,19 @@ func (g *generator) requireColumnType(at string, o operand) {
 		if len(field.edits) == 0 && g.lookupOf(field.path) == nil && !slices.ContainsFunc(g.m.Source.Fields, hasType) {
 			g.fail(at, "column_type_required", "path", path)
 		}
+	}
+}
+
+// setNumbers lists the columns of a query that are read with a decimal comma, so that the numeric ones arrive as numbers.
+func (g *generator) setNumbers(o *object) {
+	var names []string
+	for _, use := range g.notations {
+		if use.Read == "comma" && use.row == nil && len(use.Path) == 1 && len(use.Edits) == 0 {
+			names = append(names, use.Path[0])
+		}
+	}
+	if g.m.Source.Query != nil && names != nil {
+		o.set("numbers", literal(names))
 	}
 }
 

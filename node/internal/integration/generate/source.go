@@ -148,6 +148,7 @@ func (g *generator) reader() deferred {
 	}
 	return func() string {
 		g.setNotations(&o, nil)
+		g.setNumbers(&o)
 		return g.call(function, o.String())
 	}
 }

@@ -48,7 +48,7 @@ func (in *Integration) setting() adoption.Setting {
 		s.Reason = "the former mapper generated its code, which can store wrong values; edit and save it, or convert it with signalbox generate --force"
 	case in.rejection != "":
 		s.Code, s.Pinned = todowire.SettingRejectedYAML, false
-		s.Reason = "it runs its stored code, without the corrections of this release: " + in.rejection
+		s.Reason = "it runs its stored code, without the corrections of this release, so values may be wrong until this is corrected: " + in.rejection
 	case !in.predatesRelease:
 	case in.runsEditedCode:
 		s.Code = todowire.SettingEditedCode

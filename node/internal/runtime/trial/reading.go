@@ -56,6 +56,7 @@ func (r *reader) columnTypes(ctx context.Context, c *service.Call, args json.Raw
 	}
 	delete(fields, "size")
 	delete(fields, "local_times")
+	delete(fields, "numbers")
 	args, err := json.Marshal(fields)
 	if err != nil {
 		return nil, err

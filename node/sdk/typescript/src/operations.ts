@@ -71,6 +71,7 @@ export interface Arguments {
     transaction?: string | undefined;
     size?: number | undefined;
     local_times?: boolean | undefined;
+    numbers?: readonly string[] | undefined;
   };
   "sql.query": {
     connection: string;

@@ -66,7 +66,7 @@ export interface TableExecutor {
 const execMany = (run: Run, target: Target & ExecManyOptions, sql: string, rows: readonly unknown[]): { affected: number } =>
   run("sql.execMany", { ...target, sql, rows }, () => { checkRows(target.connection, rows); }) as { affected: number };
 
-function* batches<R>(run: Run, target: Target, sql: string, params: SqlParams | undefined, options: Pick<Arguments["sql.open"], "size" | "local_times">): IterableIterator<R[]> {
+function* batches<R>(run: Run, target: Target, sql: string, params: SqlParams | undefined, options: Pick<Arguments["sql.open"], "size" | "local_times" | "numbers">): IterableIterator<R[]> {
   const { connection } = target;
   checkParams(connection, params);
   let { cursor, rows } = run("sql.open", { ...target, sql, params, ...options }) as Batch<R>;
@@ -111,8 +111,8 @@ class Transaction implements SqlExecutor {
     return execMany(this.#run, options?.table || options?.records ? { ...this.#target, table: options.table, records: options.records } : this.#target, sql, rows);
   }
 
-  batches<R = Row>(sql: string, params?: SqlParams, size?: number, options?: { localTimes?: boolean }): IterableIterator<R[]> {
-    return batches(this.#run, this.#target, sql, params, { size, ...(options?.localTimes && { local_times: true }) });
+  batches<R = Row>(sql: string, params?: SqlParams, size?: number, options?: { localTimes?: boolean; numbers?: readonly string[] | undefined }): IterableIterator<R[]> {
+    return batches(this.#run, this.#target, sql, params, { size, ...(options?.localTimes && { local_times: true }), ...(options?.numbers && { numbers: options.numbers }) });
   }
 
   /** Not part of the type; it explains the mistake to untyped code. */
@@ -219,8 +219,8 @@ export class SqlOutgoing extends Outgoing implements SqlConnection {
     return execMany(this.run, { connection: this.connection }, sql, rows);
   }
 
-  batches<R = Row>(sql: string, params?: SqlParams, size?: number, options?: { localTimes?: boolean }): IterableIterator<R[]> {
-    return batches(this.run, { connection: this.connection }, sql, params, { size, ...(options?.localTimes && { local_times: true }) });
+  batches<R = Row>(sql: string, params?: SqlParams, size?: number, options?: { localTimes?: boolean; numbers?: readonly string[] | undefined }): IterableIterator<R[]> {
+    return batches(this.run, { connection: this.connection }, sql, params, { size, ...(options?.localTimes && { local_times: true }), ...(options?.numbers && { numbers: options.numbers }) });
   }
 
   transaction(statements: readonly SqlStatement[] | ((tx: SqlExecutor) => unknown)): any {

@@ -67,9 +67,10 @@ export interface SqlExecutor {
   /**
    * Iterates over a result of any size in batches of at most `size` rows, 1,000 by default. The query starts with the
    * iteration and is closed when the loop ends, also by `break` or an error. The loop may run other statements.
-   * With `localTimes`, times that are stored without a zone have no Z.
+   * With `localTimes`, times that are stored without a zone have no Z. In the numeric columns among `numbers`, a
+   * fraction is a number instead of text.
    */
-  batches<R = Row>(sql: string, params?: SqlParams, size?: number, options?: { localTimes?: boolean }): IterableIterator<R[]>;
+  batches<R = Row>(sql: string, params?: SqlParams, size?: number, options?: { localTimes?: boolean; numbers?: readonly string[] | undefined }): IterableIterator<R[]>;
 }
 
 /** An outgoing SQL connection. */

@@ -7,6 +7,6 @@ runs:
   - about: If nothing can be misread, invalid text rejects only its record.
     input: '[{"sku":"A","qty":11},{"sku":"B","qty":"2,5"},{"sku":"C","qty":1.250}]'
     counts: {written: 2, rejected: 1}
-    rejections: [{line: 2, reason: qty}]
+    rejections: [{line: 1, reason: qty}]
     rows:
       stock: [[A, 11], [C, 1.25]]

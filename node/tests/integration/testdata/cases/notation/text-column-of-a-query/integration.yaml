@@ -4,7 +4,6 @@ source:
   job: {}
   query: {connection: source, sql: 'SELECT sku, qty FROM levels ORDER BY sku'}
   decimal: comma
-  fields: [{path: sku}, {path: qty, type: text}]
 targets:
   - name: stock
     connection: db

@@ -4,6 +4,7 @@ source:
   job: {}
   query: {connection: source, sql: 'SELECT sku, qty FROM levels ORDER BY sku'}
   decimal: comma
+  fields: [{path: qty, type: decimal}]
 targets:
   - name: stock
     connection: db
