@@ -16,10 +16,12 @@ var (
 	moneyNames  = namesOf("currency currencycode subtotal tax totaltax vat net gross")
 	amountNames = namesOf("total count pages")
 	// positions show that an object is a page, although it has an ID.
-	positions = namesOf("page currentpage offset skip startat perpage pagesize maxresults hasmore jsonrpc resourcetype")
-	linkLists = namesOf("link links")
-	relations = namesOf("rel relation")
-	addresses = namesOf("url href uri")
+	positions      = namesOf("page currentpage offset skip startat perpage pagesize maxresults hasmore jsonrpc resourcetype")
+	valueNames     = namesOf("value")
+	filteredTotals = namesOf("recordsfiltered")
+	linkLists      = namesOf("link links")
+	relations      = namesOf("rel relation")
+	addresses      = namesOf("url href uri")
 
 	linkInHeader = regexp.MustCompile(`<([^>]*)>((?:"[^"]*"|[^",])*)`)
 	nextRelation = regexp.MustCompile(`(?i);\s*rel\s*=\s*("([^"]*\s)?next(\s[^"]*)?"|next\s*(;|$))`)
@@ -31,11 +33,12 @@ const failedShards = "failedshards"
 
 // field is a single value around the records of a response.
 type field struct {
-	path   []string // nil for a header
-	header string
-	name   string // simplified; within a field such as next, it has that as a prefix
-	value  any
-	size   int // the number of records in the list that it describes; -1 if that is unknown
+	path    []string // nil for a header
+	header  string
+	name    string  // simplified; within a field such as next, it has that as a prefix. Empty in a nested [scope]
+	meaning meaning // from the words of its name
+	value   any
+	size    int // the number of records in the list that it describes; -1 if that is unknown
 }
 
 func (f field) String() string {
@@ -48,8 +51,9 @@ func (f field) String() string {
 // envelope is everything in a response except its records, which can contain any field.
 type envelope struct {
 	Expectation
-	isXML   bool
-	omitted int
+	isXML    bool
+	omitted  int
+	listName names // the words of the name of the list
 
 	size       int               // of the list of records; -1 if the response is one record, or lacks the list
 	wrapped    int               // the size of the lists in a response that is one record, or -1
@@ -63,7 +67,10 @@ type envelope struct {
 
 func envelopeOf(r Response, e Expectation, d document) *envelope {
 	v := &envelope{Expectation: e, isXML: d.isXML, omitted: r.Omitted, size: -1, wrapped: -1}
-	switch root := d.root.(type) {
+	if len(e.Records) > 0 {
+		v.listName = namesOf(strings.Join(wordsOf(e.Records[len(e.Records)-1]), " "))
+	}
+	switch root := indexed(d.root, e.Records).(type) {
 	case []any:
 		v.size = len(root) + r.Omitted
 	case *ordered.Object:
@@ -88,6 +95,7 @@ func (v *envelope) follow(object *ordered.Object, path []string) {
 		key = key[strings.IndexByte(key, ':')+1:]
 	}
 	value, found := object.Get(key)
+	value = indexed(value, v.Records[len(path)+1:])
 	inner, isObject := value.(*ordered.Object)
 	list, isList := value.([]any)
 	switch {
@@ -200,31 +208,7 @@ func (v *envelope) addObject(object *ordered.Object, path []string, records stri
 	if !isData || v.Mirror || size <= 0 || signsOf(own, noEcho).denied {
 		v.objects = append(v.objects, own)
 	}
-	v.addFields(own, path, size)
-}
-
-func (v *envelope) addFields(object *ordered.Object, parent []string, size int) {
-	prefix := ""
-	if len(parent) > 0 && strings.HasPrefix(simplified(parent[len(parent)-1]), "next") {
-		prefix = "next"
-	}
-	for key, value := range object.All() {
-		path, name := append(slices.Clip(parent), key), simplified(key)
-		inner, isObject := value.(*ordered.Object)
-		switch {
-		case linkLists[name] && v.addLinks(value, path):
-		case isObject && name == "total": // a search engine's {"value": 26, "relation": "eq"}
-			count, _ := inner.Get("value")
-			v.fields = append(v.fields, field{path: path, name: name, value: count, size: size})
-		case isObject && name == "shards": // their total is no number of records
-			v.fields = append(v.fields, field{path: append(path, "failed"), name: failedShards, value: member(inner, failureCounts)})
-		case isObject && containers.MatchString(name) && len(path) < 8:
-			v.objects = append(v.objects, inner)
-			v.addFields(inner, path, size)
-		default:
-			v.fields = append(v.fields, field{path: path, name: prefix + name, value: value, size: size})
-		}
-	}
+	v.addFields(own, path, scope{size: size, doubtful: isData, measures: isData && member(object, moneyNames) != nil})
 }
 
 // addLinks adds a list of links with relations, as in FHIR and Atom, and reports whether the value is one.
@@ -243,11 +227,11 @@ func (v *envelope) addLinks(value any, path []string) (isList bool) {
 
 func (v *envelope) addHeaders(headers map[string]string) {
 	for _, header := range slices.Sorted(maps.Keys(headers)) {
-		name, value := headerPrefix.ReplaceAllString(simplified(header), ""), headers[header]
+		name, value := headerPrefix.ReplaceAllString(header, ""), headers[header]
 		if match := unitRange.FindStringSubmatch(value); header == "content-range" && match != nil && !strings.HasPrefix(value, "bytes") {
 			name, value = "total", match[1]
 		}
-		v.fields = append(v.fields, field{header: header, name: name, value: value, size: max(v.size, v.wrapped)})
+		v.addField(field{header: header, value: value}, name, scope{size: max(v.size, v.wrapped)})
 	}
 	if link := nextInHeader(headers["link"]); link != "" {
 		v.link = link

@@ -19,8 +19,11 @@ var (
 	pageTotals   = regexp.MustCompile(`^((total|num)?pages|(total)?pagecount|lastpage)$`)
 	nextFields   = regexp.MustCompile(`^((odata)?next(page|records)?(after|cursor|href|link|offset|token|uri|url)?|cursor|continuation(token)?)$`)
 	certainNames = regexp.MustCompile(`^(has(more|next)(items|pages?|records|results)?|(odata)?next(page|records)?(cursor|link|token|url))$`)
-	headerPrefix = regexp.MustCompile(`^x(wp|pagination|paging)?`)
+	headerPrefix = regexp.MustCompile(`^x-?(wp|pagination|paging)?`)
 	digits       = regexp.MustCompile(`^-?\d*$`)
+
+	// xmlAttributes are those of an empty resumption token, which ends its list.
+	xmlAttributes = namesOf("completelistsize")
 
 	// partialFlags say that records are missing, and that no further page has them.
 	partialFlags = namesOf("partial ispartial partialresult partialresults incomplete incompleteresults incompletesearch timedout")
@@ -44,6 +47,7 @@ func judgeList(r Response, e Expectation, d document) Verdict {
 	}
 	page := cmp.Or(e.Page, &Page{})
 	out := Verdict{State: Complete, Link: v.link, Read: v.progress(page.Read), More: v.more(r, *page)}
+	out.Exhausted = v.isExhausted(page.Read)
 	flaw, quote := cmp.Or(v.partialFlag(), v.change(*page)), ""
 	if reported != nil {
 		flaw, quote = "the API reported an error in addition to its records", excerpt(diagnosisOf(reported))
@@ -117,7 +121,7 @@ func (v *envelope) partialFlag() string {
 	}
 	return v.describe(func(f field) bool {
 		hasPartialStatus := statusNames[f.name] && partialFlags[simplified(textOf(f.value))] && (v.Mirror || !v.inResource)
-		return hasPartialStatus || partialFlags[f.name] && is(f.value, "true") || f.name == failedShards && isInformative(f.value)
+		return hasPartialStatus || (partialFlags[f.name] || f.meaning == partialIfTrue) && isSet(f.value) || f.name == failedShards && isInformative(f.value)
 	})
 }
 
@@ -128,6 +132,19 @@ func says(more bool) func(field) bool {
 	}
 }
 
+func isSet(flag any) bool {
+	return is(flag, "true") || is(flag, "1") || is(flag, "yes") || is(flag, "y")
+}
+
+// announcesMore reports whether a flag or a count of the remaining records shows further pages.
+func announcesMore(f field) bool {
+	if f.meaning == remainingCount {
+		count, err := strconv.Atoi(textOf(f.value))
+		return err == nil && count > 0
+	}
+	return says(true)(f) || f.meaning == moreIfTrue && isSet(f.value) || f.meaning == moreIfFalse && is(f.value, "false")
+}
+
 // namesNextPage accepts an offset that is not a number, which is a cursor.
 func namesNextPage(f field) bool {
 	text := textOf(f.value)
@@ -135,7 +152,10 @@ func namesNextPage(f field) bool {
 		_, isText := f.value.(string)
 		return isText && !digits.MatchString(text)
 	}
-	return nextFields.MatchString(f.name) && !slices.Contains([]string{"", "0", "-1", "false"}, text)
+	if key, ok := f.value.(*ordered.Object); ok && text == "" && member(key, xmlAttributes) == nil {
+		return f.meaning == nextPage && isInformative(key)
+	}
+	return (nextFields.MatchString(f.name) || f.meaning == nextPage) && !slices.Contains([]string{"", "0", "-1", "false"}, text)
 }
 
 // more returns the evidence of records after this page.
@@ -149,7 +169,7 @@ func (v *envelope) more(r Response, page Page) string {
 			return "the Link header names a next page"
 		}
 	}
-	if flag := v.describe(says(true)); flag != "" {
+	if flag := v.describe(announcesMore); flag != "" {
 		return flag
 	}
 	totals := v.totals()
@@ -181,13 +201,33 @@ func (v *envelope) totals() []Total {
 		value, err := strconv.Atoi(textOf(f.value))
 		switch {
 		case err != nil || f.size < 0:
-		case recordTotals.MatchString(f.name):
+		case recordTotals.MatchString(f.name) || f.meaning == recordTotal && !pageTotals.MatchString(f.name):
 			records = append(records, Total{Field: f.String(), Value: value, Read: f.size})
-		case pageTotals.MatchString(f.name):
+		case pageTotals.MatchString(f.name) || f.meaning == pageTotal:
 			pages = append(pages, Total{Field: f.String(), Value: value, Read: min(f.size, 1), OfPages: true})
 		}
 	}
 	return append(records, pages...)
+}
+
+// isExhausted reports whether a page is empty and follows all records that the API has stated. A count of 0 can be that
+// of the page itself.
+func (v *envelope) isExhausted(read Progress) bool {
+	if v.size != 0 || slices.ContainsFunc(v.fields, announcesMore) {
+		return false
+	}
+	isReached := read.Reached
+	for _, total := range append(v.totals(), read.Totals...) {
+		have := read.Records
+		if total.OfPages {
+			have = max(read.Pages, 1)
+		}
+		if total.Value > have {
+			return false
+		}
+		isReached = isReached || !total.OfPages && total.Value == have && (have > 0 || wordsOf(total.Field).contains("total"))
+	}
+	return isReached
 }
 
 // progress retains only the totals that exceed their page, because some APIs count just the records of each page.

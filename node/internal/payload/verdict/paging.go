@@ -26,14 +26,14 @@ func ShownPaging(r Response, records []string) (Paging, bool) {
 	if v.link != "" || v.hasLinks {
 		return Paging{Style: "link"}, true
 	}
-	isNext := func(f field) bool { return f.path != nil && namesNextPage(f) }
+	isNext := func(f field) bool { return f.path != nil && textOf(f.value) != "" && namesNextPage(f) }
 	if f, ok := v.find(func(f field) bool { return isNext(f) && linkStart.MatchString(textOf(f.value)) }); ok {
 		return Paging{Style: "url", Next: f.path}, true
 	}
 	if f, ok := v.find(isNext); ok {
 		return Paging{Style: "cursor", Param: cursorParameter(f.path[len(f.path)-1]), Next: f.path}, true
 	}
-	hasFlag := slices.ContainsFunc(v.fields, says(true)) || slices.ContainsFunc(v.fields, says(false))
+	hasFlag := slices.ContainsFunc(v.fields, announcesMore) || slices.ContainsFunc(v.fields, says(false))
 	if len(v.totals()) == 0 && !hasFlag {
 		return Paging{}, false
 	}

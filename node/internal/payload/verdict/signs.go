@@ -16,6 +16,9 @@ var (
 	errorCodes   = namesOf("errorcode errcode errno errornumber haserror haserrors iserror errorcount numerrors")
 	errorTexts   = namesOf("errormessage errormsg errmsg errordescription errortext faultstring")
 	statusNames  = namesOf("status stat statuscode httpstatus httpstatuscode result resultcode ack outcome severity")
+	// stateNames can have a refusal, but are otherwise data.
+	stateNames = namesOf("state statustext statusname statusmessage disposition response responsecode responsestatus requeststatus " +
+		"resultstatus returncode deliverystatus sendstatus messagestatus processingstatus importstatus")
 	// failureCounts describe the request only at the top. Further down, they are the statistics of a resource.
 	failureCounts = namesOf("failed failures failedcount failurecount failedrecordcount")
 )
@@ -75,6 +78,7 @@ type signs struct {
 	confirmed bool // such as ok: true
 	reported  bool // such as error or errors
 	failed    bool // the status is a word such as error. It can also be that of a resource
+	refused   bool // the status has a word such as rejected, which can likewise describe a resource
 	httpError bool // the status or code is that of an HTTP error
 	explained bool // there is a message
 }
@@ -98,19 +102,30 @@ func signsOf(object *ordered.Object, isEcho func(name string, value any) bool) (
 			s.reported = s.reported || counts(isInformative(value))
 			hasZeroCode = hasZeroCode || errorCodes[name] && !isBlank(value)
 		case statusNames[name]:
-			word := simplified(textOf(value))
-			s.failed = s.failed || counts(failedWords[word])
+			word, state := simplified(textOf(value)), stateOf(value)
+			s.refused = s.refused || counts(isRefusal(state))
+			s.failed = s.failed || counts(failedWords[word] || isRefusal(state) && state.has(requestWords))
 			s.httpError = s.httpError || counts(strings.Contains(name, "status") && isHTTPError(value))
 			s.confirmed = s.confirmed || name == "ack" && successWords[word]
 		case name == "code":
 			hasHTTPCode = counts(isHTTPError(value))
-		case explanations[name]:
+		case stateNames[name]:
+			s.refused = s.refused || counts(isRefusal(stateOf(value)))
+		case explanations[name] || strings.HasSuffix(name, "reason"):
 			s.explained = s.explained || counts(!isBlank(value))
 		}
 	}
 	s.reported = s.reported || hasText && !hasZeroCode // with the code 0, the text is a confirmation
 	s.httpError = s.httpError || hasHTTPCode && s.explained
 	return s
+}
+
+// stateOf returns the words of a state, and none for a longer text, which is content.
+func stateOf(value any) words {
+	if text := textOf(value); len(text) <= 60 {
+		return wordsOf(text)
+	}
+	return nil
 }
 
 func noEcho(string, any) bool { return false }

@@ -10,7 +10,7 @@ const maxPause = 86_400 // seconds
 // A word such as "token" or "limit" alone can describe a value of the record, which would then block all others.
 var (
 	throttled = regexp.MustCompile(`(?i)rate.?limit|too.many.requests|throttl|(quota|request.limit).?(is.|was.)?(exceeded|reached)|` +
-		`over.query.limit|try.again.later|(temporarily|service).unavailable`)
+		`over.(query|daily).limit|try.again.later|(temporarily|service).unavailable`)
 	loginRejected = regexp.MustCompile(`(?i)unauthori[sz]ed|unauthenticated|not.auth(ed|enticated|orized)|auth(entication)?.(failed|required)|` +
 		`token.(has.)?(expired|revoked)|session.(has.)?expired|(invalid|expired|missing|bad).(auth\b|authentication|credentials|api.?key|access.?token|session)|` +
 		`"invalid.token"|api.?key.(is.)?invalid`)

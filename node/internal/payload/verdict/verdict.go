@@ -2,7 +2,7 @@
 // that does so, for the sources, lookups, downloads and targets of integrations, and for the editor's sample.
 //
 // Partners name the same facts differently, so the package compares names in lowercase and without punctuation.
-// To support another form, add it to the examples in the tests, and extend a list of names.
+// To support another form, add it to the examples in the tests, and extend a list of names or words.
 package verdict
 
 import (
@@ -148,6 +148,9 @@ type Verdict struct {
 	More  string   `json:"more,omitempty"`  // the evidence of further pages
 	Link  string   `json:"link,omitempty"`  // the URL of the next page, from the Link header or a list of links
 	Read  Progress `json:"read,omitzero"`   // including this page
+
+	// Exhausted is set for an empty page after the stated total. The list ends there, also if the page names a next one.
+	Exhausted bool `json:"exhausted,omitempty"`
 }
 
 // Judge returns the meaning of a response. It accepts any input, and has no effect.

@@ -45,6 +45,8 @@ func sent(body string) verdict.Expectation {
 	return verdict.Expectation{Request: verdict.Request{Sent: []byte(body)}}
 }
 
+var named = verdict.Expectation{Request: verdict.Request{NamesResource: true}}
+
 var writes = map[string]example{
 	"Slack":               {body: `{"ok":false,"error":"channel_not_found"}`, want: "error cause=rejected"},
 	"Slack, throttled":    {body: `{"ok":false,"error":"ratelimited"}`, want: "error cause=throttled repeatable=true"},
@@ -73,7 +75,7 @@ var writes = map[string]example{
 	"HTTP code":           {body: `{"code":422,"message":"no name"}`, want: "error no name"},
 	"article code":        {body: `{"code":422}`, want: "complete"},
 	"no errors":           {body: `{"errors":[],"error":null,"data":{"error":{"code":0,"message":""},"errors":{"name":[]}}}`, want: "complete"},
-	"state of a resource": {body: `{"id":1,"status":"failed","last_payment_error":{"code":"declined"}}`, want: "complete"},
+	"state of a resource": {body: `{"id":1,"status":"failed","last_payment_error":{"code":"declined"}}`, expect: named, want: "complete"},
 	"after a long record": {body: `{"name":"` + strings.Repeat("x", 400) + `","error":"too long"}`, want: "error too long"},
 
 	"echo":          {body: `{"id":1,"error":"E42"}`, expect: sent(`{"error":"E42"}`), want: "complete"},

@@ -11,6 +11,11 @@ import (
 // harmless are the fields whose errors do not fail a write. A failed shard of a search engine is a replica.
 var harmless = namesOf("warning warnings shards")
 
+// resultLists have the outcomes of a request, also within an object that has an ID.
+var resultLists = namesOf("result results responses messages recipients")
+
+var recordIDs = namesOf("id uuid guid sku")
+
 // judgeWrite judges the response of a target.
 func judgeWrite(r Response, request Request) Verdict {
 	// Only 303 states that the request was processed. A 302 often leads to a login page.
@@ -49,7 +54,7 @@ func judgeResult(r Response, request Request) Verdict {
 	}
 	root, text := parse(r.Body).root, string(trimmed(r.Body))
 	if examines {
-		search := errorSearch{sent: request.Sent}
+		search := errorSearch{sent: request.Sent, inResource: request.NamesResource}
 		if found := search.in(root, true); found != nil {
 			return reportedFailure(r, diagnosisOf(found), encode(found), search.inPart)
 		}
@@ -87,6 +92,9 @@ type errorSearch struct {
 	sent   []byte
 	echoes map[echo]bool // the fields of sent; nil until one is needed
 	inPart bool          // the error is one of several results
+
+	// inResource is set where a state can be older than the request: in a resource that the URL names, or in a part of one.
+	inResource bool
 }
 
 // echo is a field of the request. Its place is omitted, because responses wrap what they repeat.
@@ -104,7 +112,7 @@ func (s *errorSearch) in(value any, isTop bool) *ordered.Object {
 		}
 	case *ordered.Object:
 		for key, inner := range v.All() {
-			if found := s.inField(key, inner); found != nil {
+			if found := s.inField(v, key, inner); found != nil {
 				return found
 			}
 		}
@@ -115,11 +123,15 @@ func (s *errorSearch) in(value any, isTop bool) *ordered.Object {
 	return nil
 }
 
-func (s *errorSearch) inField(key string, value any) *ordered.Object {
+func (s *errorSearch) inField(parent *ordered.Object, key string, value any) *ordered.Object {
 	switch value.(type) {
 	case []any, *ordered.Object:
 		if name := simplified(key); !isErrorName(name) && !harmless[name] {
-			return s.in(value, false)
+			outer := s.inResource
+			s.inResource = outer || !resultLists[name] && member(parent, recordIDs) != nil
+			found := s.in(value, false)
+			s.inResource = outer
+			return found
 		}
 	}
 	return nil
@@ -128,13 +140,14 @@ func (s *errorSearch) inField(key string, value any) *ordered.Object {
 func (s *errorSearch) reports(object *ordered.Object) bool {
 	found := signsOf(object, s.isEcho)
 	switch {
-	case found.denied:
+	case found.denied, found.refused && !s.inResource:
 		return true
 	case found.confirmed:
 		return false
 	}
 	// Together with data and without an explanation, the status is that of the resource.
-	return found.reported || found.failed && found.explained || (found.failed || found.httpError) && !hasData(object)
+	failed := found.failed || found.refused
+	return found.reported || failed && found.explained || (failed || found.httpError) && !hasData(object)
 }
 
 func (s *errorSearch) countsFailures(object *ordered.Object) bool {
@@ -151,7 +164,8 @@ func (s *errorSearch) isEcho(name string, value any) bool {
 		s.echoes = map[echo]bool{}
 		s.addEchoes(parse(s.sent).root)
 	}
-	return s.echoes[echo{name, fingerprint(value)}]
+	text := fingerprint(value)
+	return s.echoes[echo{name, text}] || (statusNames[name] || stateNames[name]) && s.echoes[echo{value: text}]
 }
 
 func (s *errorSearch) addEchoes(value any) {
@@ -165,6 +179,9 @@ func (s *errorSearch) addEchoes(value any) {
 			name := simplified(key)
 			if describesOutcome(name) || failureCounts[name] {
 				s.echoes[echo{name, fingerprint(inner)}] = true
+			}
+			if isRefusal(stateOf(inner)) { // a response can repeat a state under another name
+				s.echoes[echo{value: fingerprint(inner)}] = true
 			}
 			if !isErrorName(name) {
 				s.addEchoes(inner)
