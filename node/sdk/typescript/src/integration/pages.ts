@@ -1,5 +1,6 @@
 import { type Ctx, hash, type HttpRequest, type HttpResponse, ServiceError } from "@signalbox/sdk";
 import type { ColumnNotation } from "./notation";
+import { PageOverlap } from "./pageoverlap";
 import { prefetch } from "./prefetch";
 import { bodyOf, type GetOptions, readRecords, type ResponsePath, splitParams, valuesAt } from "./requests";
 import type { Data, Meta, RunInfo, Source } from "./types";
@@ -25,6 +26,8 @@ export interface PagesOptions extends GetOptions {
 }
 
 const defaultMaxPages = 10_000;
+/** APIs that filter after paging can return several empty pages in a row. */
+const defaultMaxEmptyPages = 100;
 
 interface Page {
   body: Data;
@@ -39,6 +42,7 @@ class Pager {
   readonly #paging: Paging;
   readonly #first: HttpRequest;
   readonly #digests = new Set<string>();
+  readonly #overlap: PageOverlap;
   #count = 0;
   #read: Progress = { records: 0, pages: 0 };
   /** The evidence of further records in the last page that was counted. */
@@ -49,11 +53,22 @@ class Pager {
     this.#run = run;
     this.#options = options;
     this.#paging = paging;
+    this.#overlap = new PageOverlap(run);
     this.#first = sizeParam === undefined || size === undefined ? request : { ...request, query: { ...request.query, [sizeParam]: size } };
   }
 
+  /** Reads all pages. */
+  *all(): Iterable<Data[]> {
+    yield* this.#isNumbered ? this.#numbered() : this.#linked();
+    this.#requireStable(this.#overlap.repeatedKey);
+  }
+
+  get #isNumbered(): boolean {
+    return this.#paging.style === "page" || this.#paging.style === "offset";
+  }
+
   /** Reads by page number or offset, up to an empty page. A short page is not the end, because servers cap the size. */
-  *numbered(): Iterable<Data[]> {
+  *#numbered(): Iterable<Data[]> {
     const { style, start = style === "page" ? 1 : 0, size = 0 } = this.#paging;
     let longest = 0;
     let short = false;
@@ -79,17 +94,21 @@ class Pager {
     }
   }
 
-  /** Reads until a response names no next page. */
-  *linked(): Iterable<Data[]> {
-    const { style, next: path = ["next"] } = this.#paging;
+  /** Reads until a response names no next page, or is empty after the stated total. */
+  *#linked(): Iterable<Data[]> {
+    const { style, next: path = ["next"], maxPages: maxEmptyPages = defaultMaxEmptyPages } = this.#paging;
     const noNext = `the response has no ${style === "link" ? "next link in its body and no Link header with a next page" : `value in ${path.join(".")}`}`;
     let previous: unknown;
+    let emptyPages = 0;
     for (let request = this.#first; ;) {
       const page = this.#get(request) as Page;
       const { body, records, verdict } = page;
       const next = (style === "link" ? verdict.link : this.#nextIn(body)) ?? "";
       const last = ["", false, 0].includes(next);
       if (records.length === 0 && (last || next === previous)) return this.#end("the next page is empty", verdict.more);
+      if (records.length === 0 && verdict.exhausted) return;
+      emptyPages = records.length === 0 ? emptyPages + 1 : 0;
+      if (emptyPages > maxEmptyPages) throw this.#endless(maxEmptyPages);
       if (records.length > 0 && this.#repeats(records)) throw this.#repetition();
       yield this.#counted(page);
       if (last) return this.#end(noNext, verdict.more);
@@ -146,12 +165,12 @@ class Pager {
 
   /** Returns the next page, or its status if that is one of `endStatuses`. */
   #get(request: HttpRequest, endStatuses: readonly number[] = []): Page | number {
-    const { style, start = 0 } = this.#paging;
+    const { start = 0 } = this.#paging;
     return repeating(this.#options.connection, () => {
       const response = this.#send(request);
       if (endStatuses.includes(response.status)) return response.status;
       const body = bodyOf(this.#options, response);
-      const page = { numbered: style === "page" || style === "offset", knowsNext: this.#count > 0 || this.#nextIn(body) !== undefined, skips: start > 1, read: this.#read };
+      const page = { numbered: this.#isNumbered, knowsNext: this.#count > 0 || this.#nextIn(body) !== undefined, skips: start > 1, read: this.#read };
       return { body, ...readRecords(this.#options, response, body, { role: "source", mirror: this.#run.mirrors, page }) };
     });
   }
@@ -175,8 +194,30 @@ class Pager {
     return apiFailure(this.#options.connection, `page ${this.#count + 1} repeats an earlier page; check paging.style, paging.param and paging.start`);
   }
 
-  #counted({ records, verdict }: Page): Data[] {
+  #endless(emptyPages: number): ServiceError {
+    const advice = "if it names one after its last page too, use paging.style page or offset; otherwise raise paging.max_pages";
+    return apiFailure(this.#options.connection, `after ${this.#read.records} records, the API returned more than ${emptyPages} empty pages in a row that each name a next page; ${advice}`);
+  }
+
+  #requireStable(evidence: string | undefined): void {
+    if (evidence === undefined) return;
+    const advice = "run it again, or request a unique sort order, such as by ID";
+    throw apiFailure(this.#options.connection, `the list is incomplete: it has changed while it was read (${evidence}); ${advice}`);
+  }
+
+  /** Without a mirror, a repeated record is harmless if a cursor has led to it, or if a new record has shifted the list. */
+  #checkOverlap({ records, verdict }: Page): void {
+    const { mirrors } = this.#run;
+    if (this.#options.allowPartial || (!mirrors && !this.#isNumbered)) return;
+    const evidence = this.#overlap.add(records, this.#count + 1);
+    const hasGrown = (verdict.read?.totals?.[0]?.value ?? 0) > (this.#read.totals?.[0]?.value ?? Infinity);
+    if (mirrors || !hasGrown) this.#requireStable(evidence);
+  }
+
+  #counted(page: Page): Data[] {
+    const { records, verdict } = page;
     const { maxPages = defaultMaxPages } = this.#paging;
+    this.#checkOverlap(page);
     this.#read = verdict.read ?? this.#read;
     this.#more = verdict.more;
     if (++this.#count <= maxPages) return records;
@@ -194,6 +235,5 @@ export const pages = (options: PagesOptions): Source => (run) => {
   const { connection, path = "", params, paging } = options;
   const request = { path, ...splitParams(path, params?.(run.meta, run.ctx)) };
   if (paging === undefined) return prefetch(run, [repeating(connection, () => onlyPage(run, options, request))], options.notations);
-  const pager = new Pager(run, options, paging, request);
-  return prefetch(run, paging.style === "page" || paging.style === "offset" ? pager.numbered() : pager.linked(), options.notations);
+  return prefetch(run, new Pager(run, options, paging, request).all(), options.notations);
 };

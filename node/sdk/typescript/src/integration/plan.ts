@@ -1,6 +1,6 @@
 // What all runs of an integration share. Deriving it for each message would cost more than mapping the message.
 import { remembers } from "./changed";
-import { isMirror } from "./mirror";
+import { isMirror, type Mirroring } from "./mirror";
 import { isListed, mayMark, type Phase, phasesOf, targetsOf } from "./order";
 import { overwrites } from "./outdated";
 import { type Outlet, outletOf } from "./outlet";
@@ -10,6 +10,7 @@ export class Plan {
   readonly overwrites: boolean;
   readonly remembers: boolean;
   readonly mirrors: boolean;
+  readonly mirrorKeys: Mirroring["keys"][];
   readonly isListed: boolean;
   readonly hasResponses: boolean;
   /** In the order of the list. A VM runs one attempt at a time, and each resets them. */
@@ -33,6 +34,7 @@ export class Plan {
     this.overwrites = overwrites(integration);
     this.remembers = remembers(integration);
     this.mirrors = targets.some(({ writer }) => isMirror(writer));
+    this.mirrorKeys = targets.flatMap(({ writer }) => (isMirror(writer) && !writer.mirroring!.steps ? [writer.mirroring!.keys] : []));
     this.isListed = isListed(integration);
     this.hasResponses = targets.some(({ response }) => response);
     this.outlets = targets.map(outletOf);

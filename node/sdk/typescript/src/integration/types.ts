@@ -60,6 +60,8 @@ export interface RunInfo {
   readonly consumes?: boolean;
   /** A target mirrors a table, so the input must be complete. */
   readonly mirrors?: boolean;
+  /** The keys of the mirrored tables that need no step, so that a source can compute them. */
+  readonly mirrorKeys?: readonly Mirroring["keys"][];
   /** The open transaction of the job's query. Other statements on its connection must use it. */
   readonly transaction?: { readonly connection: string; readonly dialect: string; readonly tx: SqlExecutor };
 }

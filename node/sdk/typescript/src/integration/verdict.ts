@@ -16,7 +16,7 @@ export interface Progress {
   pages: number;
   /** The pages have the total that the API states. */
   reached?: boolean;
-  totals?: unknown[];
+  totals?: { value: number }[];
 }
 
 /** A response, with its body in one form. `omitted` is the number of records that were removed from `json`. */
@@ -46,6 +46,7 @@ export interface Verdict {
   more?: string;
   link?: string;
   read?: Progress;
+  exhausted?: boolean;
 }
 
 /** Returns an error after which the channel or job retries. */
