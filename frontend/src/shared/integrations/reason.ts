@@ -26,6 +26,7 @@ export const reasonPatterns: readonly (readonly [code: string, start: string, re
   ['key_collides', '', /^the key (?<value>.+) differs from that of an earlier record/],
   ['key_empty', '', /^the key for detecting changes is empty/],
   ['memory_full', '', /^the integration remembers the maximum number of keys/],
+  ['truncated', '', /^the file may be truncated/],
   ['totals_row', '', /^the row is the total of the rows above it/],
   ['hl7_rejected', '', /^[^":]+: the receiver rejected the message with (?<code>\w+): (?<text>.+)$/],
   ['hl7_unacknowledged', '', /^[^":]+: the receiver did not acknowledge the message/],

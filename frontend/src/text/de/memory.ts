@@ -34,6 +34,7 @@ export const memory = {
   'cause.key_empty': 'Die Felder, die den Datensatz identifizieren, sind leer, daher lassen sich Änderungen nicht erkennen. Füllen Sie sie aus, oder überspringen Sie solche Datensätze mit einem vorherigen Filter.',
   'cause.memory_full': 'Die Integration merkt sich bereits die maximale Anzahl an Schlüsseln. Setzen oder verkürzen Sie im Schritt „Nur Änderungen“ „Schlüssel vergessen nach“, oder wählen Sie auf ihrer Seite „Alle vergessen“. Senden Sie den Datensatz dann erneut.',
   'cause.totals_row': 'Die Zeile ist die Summe der Zeilen darüber oder eine Anmerkung dazu. Falls sie ein Datensatz ist, senden Sie sie erneut. Um die letzten Zeilen jeder Datei zu überspringen, setzen Sie in der Quelle „Zeilen unter der Tabelle“.',
+  'cause.truncated': 'Die Datei ist möglicherweise abgeschnitten: Ihr fehlt der abschließende Zeilenumbruch, den die vorherige hatte. Prüfen Sie den letzten Wert. Erneutes Senden übernimmt ihn.',
   'memory.all': 'Alle vergessen',
   'memory.all.help': 'Der nächste Lauf behandelt jeden Datensatz als neu und stellt ihn allen Zielen erneut zu. Auch E-Mails und Anfragen werden erneut gesendet.',
   'memory.all.title': 'Alle Schlüssel von {name} vergessen?',

@@ -33,6 +33,7 @@ export const memory = {
   'cause.key_empty': 'The fields that identify the record are empty, so changes cannot be detected. Fill them in, or skip such records with an earlier filter.',
   'cause.memory_full': 'The integration remembers the maximum number of keys. In the step “Only changes”, set or shorten “Forget a key after”, or choose “Forget all” on its page. Then resend the record.',
   'cause.totals_row': 'The row is the total of the rows above it, or a remark below that. If it is a record, resend it. To skip the last lines of every file, set “Lines below the table” in the source.',
+  'cause.truncated': 'The file may be truncated: it lacks the final line break that the previous one had. Check the last value. A resend accepts it.',
   'memory.all': 'Forget all',
   'memory.all.help': 'The next run treats every record as new, and delivers it to all targets again. Mails and requests are sent again too.',
   'memory.all.title': 'Forget all keys of {name}?',

@@ -47,6 +47,8 @@ type batch struct {
 	Totals  []int          `json:"totals,omitempty"`
 	End     string         `json:"end,omitempty"`
 
+	MayBeCut bool `json:"mayBeCut,omitempty"`
+
 	records []byte // each followed by a comma
 }
 
@@ -139,6 +141,7 @@ func (r *reader) read(ctx context.Context, file *records.File, index int, d reco
 		b.markLast(kind)
 	}
 	b.Skipped, b.End = b.Skipped+len(rows.held), endOf(file, d, b)
+	b.MayBeCut = b.End == "unterminated" && kind == dataRow && len(rows.held) == 0 && file.MayBeCut(rows.last)
 	return r.send(ctx, d, b)
 }
 

@@ -50,6 +50,7 @@ type File struct {
 	documents []document
 	closers   []func()
 	tail      *tail       // of the current document
+	reader    Reader      // of the current document
 	filled    atomic.Bool // a document was not blank
 }
 
@@ -161,6 +162,7 @@ func (f *File) Next() (Document, error) {
 	d := f.documents[0]
 	f.documents = f.documents[1:]
 	r, err := f.open(d)
+	f.reader = r
 	return Document{Reader: explained{r, f}, Entry: d.entry, Format: d.format.Name}, f.explain(err)
 }
 

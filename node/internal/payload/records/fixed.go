@@ -51,7 +51,9 @@ func ReadFixed(r io.Reader, o Options) (Reader, error) {
 		return nil, err
 	}
 	if o.RecordLength > 0 {
-		return scanLines(text, o, f.splitLength(o.RecordLength), f.parse), nil
+		l := scanLines(text, o, f.splitLength(o.RecordLength), f.parse)
+		l.isWhole = f.hasFullWidth
+		return l, nil
 	}
 	surveyed := bufio.NewReaderSize(text, surveySize)
 	head, err := surveyed.Peek(surveySize)
@@ -60,6 +62,7 @@ func ReadFixed(r io.Reader, o Options) (Reader, error) {
 	}
 	f.lineLength = commonLength(head, o.CSV.Skip)
 	l := scanLines(surveyed, o, f.noteEnd(f.checkLineEnds(lineSplitter())), f.parse)
+	l.isWhole = f.hasFullWidth
 	l.advice = "; if the file has no line ends, set file.record_length; otherwise raise max_body"
 	return l, nil
 }

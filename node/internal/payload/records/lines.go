@@ -21,6 +21,7 @@ type lines struct {
 	limit   int
 	advice  string // for a first line that is too long; empty selects the usual one
 	parse   func(string) (any, error)
+	isWhole func(string) bool // nil if no line shows that
 }
 
 func newLines(text io.Reader, o Options) *lines {

@@ -3,6 +3,7 @@ package records
 import (
 	"bytes"
 	"io"
+	"strings"
 )
 
 // tail retains the last bytes that were read.
@@ -25,3 +26,17 @@ func (f *File) EndsLine() bool {
 	last := bytes.TrimRight(f.tail.last[:], "\x00\x1a") // of UTF-16, and the end mark of DOS
 	return bytes.HasSuffix(last, []byte("\n")) || bytes.HasSuffix(last, []byte("\r"))
 }
+
+// MayBeCut reports whether the last record of the current document would also be valid if its end were missing.
+func (f *File) MayBeCut(last Record) bool {
+	r, ok := f.reader.(interface{ mayBeCut(line string) bool })
+	return ok && last.Err == nil && r.mayBeCut(last.Raw)
+}
+
+func (table) mayBeCut(line string) bool {
+	return !strings.HasSuffix(line, `"`) || strings.Count(line, `"`)%2 == 1
+}
+
+func (l *lines) mayBeCut(line string) bool { return l.isWhole == nil || !l.isWhole(line) }
+
+func (f *fixed) hasFullWidth(line string) bool { return f.length([]byte(line)) >= f.end }

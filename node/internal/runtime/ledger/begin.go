@@ -57,6 +57,7 @@ type attempt struct {
 
 	mirror     *mirrorRun // set once it holds the lease
 	notRemoved *integrations.NotRemoved
+	habit      *endHabit // set at the end of its first text
 
 	// Only the operations of its call use these, so they need no lock.
 	memory   *memory.Attempt
@@ -105,6 +106,7 @@ func (l *Ledger) Operations() map[string]service.Operation {
 		"integration.reopen":        l.reopen,
 		"integration.outdated":      l.outdated,
 		"integration.mirror":        l.mirror,
+		"integration.isTruncated":   l.isTruncated,
 	}
 	maps.Copy(ops, background.Operations())
 	return ops

@@ -37,6 +37,7 @@ func TestCausesMatchTheSDK(t *testing.T) {
 		`the key for detecting changes is empty; fill`:              {"changed", `"the key for detecting changes is empty;`, "key_empty map[]"},
 		`the integration remembers the maximum number of keys; run`: {"changed", `"the integration remembers the maximum number of keys;`, "memory_full map[]"},
 		`the row is the total of the rows above it, or`:             {"pipeline", `"the row is the total of the rows above it,`, "totals_row map[]"},
+		`the file may be truncated, because`:                        {"truncation", `"the file may be truncated,`, "truncated map[]"},
 		`note: "duplicate key" is not a UUID`:                       {"text.go", `"is not a UUID"`, ""},
 	} {
 		got := ""

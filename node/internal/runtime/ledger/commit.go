@@ -202,6 +202,7 @@ func (l *Ledger) checkpoint(ctx context.Context, a *attempt, hasRejected bool) e
 }
 
 func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
+	l.settleEnds(ctx, a, e)
 	if e.Error != nil {
 		l.fail(ctx, a, e)
 		return nil

@@ -39,7 +39,7 @@ type mirrorState struct {
 	// Baseline has the rows before the first run since the last removal. The rows that a wrong input adds
 	// therefore do not make the next removal look smaller.
 	Baseline rowCounts `json:"baseline,omitempty"`
-	// Ends describes the input of the last removal.
+	// Ends describes the input of the last removal or, in an integration without a mirror, the latest input.
 	Ends lineEnds `json:"ends,omitzero"`
 
 	// Conflicting has the IDs of the tables in which the records of that input disagreed about a row.

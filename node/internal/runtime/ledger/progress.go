@@ -77,6 +77,8 @@ type header struct {
 
 	HasResponses bool `json:"has_responses,omitempty"` // it or an earlier run of the message has stored any
 
+	TruncationReported bool `json:"truncation_reported,omitempty"` // an attempt has failed with that reason
+
 	// Of a file: the IDs of its channel and message.
 	FileChannel string `json:"file_channel,omitempty"`
 	FileMessage string `json:"file_message,omitempty"`

@@ -3,10 +3,12 @@ package ledger
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"net/http"
 	"regexp"
 	"slices"
 
+	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrations"
 )
@@ -17,6 +19,7 @@ const maxUnterminated = 1000
 type textEnd struct {
 	Entry      string `json:"entry"`
 	Terminated bool   `json:"terminated"` // by a line break
+	MayBeCut   bool   `json:"mayBeCut"`   // its last record does not show that it is whole
 	Table      string `json:"table"`
 	Content    string `json:"content"` // a digest of the input's records up to here
 }
@@ -103,4 +106,65 @@ func (a *attempt) isManualInput() bool {
 		return true
 	}
 	return a.notRemoved != nil && a.notRemoved.Reason != integrations.NotRemovedOutdated
+}
+
+// endHabit compares the texts of an attempt without a mirror with those of the previous input.
+type endHabit struct {
+	usual, read lineEnds
+	hasChanged  bool
+}
+
+// isTruncated implements integration.isTruncated. It reports whether the last record of a text must be rejected.
+func (l *Ledger) isTruncated(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
+	var end textEnd
+	if err := service.DecodeArgs("integration.isTruncated", args, &end); err != nil {
+		return nil, err
+	}
+	a, err := l.attemptOf(c)
+	if err != nil || a.direct || a.isManualInput() {
+		return false, err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.habit == nil {
+		usual, err := l.usualEnds(ctx, a.integration)
+		switch {
+		case err != nil && end.MayBeCut:
+			return nil, unavailable(err)
+		case err != nil:
+			return false, nil
+		}
+		a.habit = &endHabit{usual: usual}
+	}
+	mayLackBreak := a.habit.usual.isUsual(end)
+	a.habit.read.add(end)
+	a.habit.hasChanged = a.habit.hasChanged || end.Terminated == mayLackBreak
+	return end.MayBeCut && !mayLackBreak && !a.TruncationReported, nil
+}
+
+func (l *Ledger) usualEnds(ctx context.Context, integration string) (lineEnds, error) {
+	if l.cfg.ODBDown() {
+		return lineEnds{}, errODBDown
+	}
+	var s mirrorState
+	_, err := l.read(ctx, record.IntegrationMirror, digest(integration), &s)
+	return s.Ends, err
+}
+
+// settleEnds makes the ends of an input the usual ones once it has succeeded, or has failed because of them. After any
+// other failure, the next attempt must reject the same record.
+func (l *Ledger) settleEnds(ctx context.Context, a *attempt, e *ending) {
+	if a.habit == nil || !a.habit.hasChanged {
+		return
+	}
+	if e.Error != nil {
+		if !slices.ContainsFunc(e.Records, func(r rejection) bool { return truncatedReason.MatchString(r.Reason) }) {
+			return
+		}
+		a.TruncationReported, a.dirty = true, true
+		a.control.NoteFinal() // only a resend accepts it
+	}
+	if err := l.updateMirrorOf(ctx, a, func(s *mirrorState) { s.Ends = a.habit.read }); err != nil {
+		l.cfg.Log.WarnContext(ctx, "cannot store whether a file ends with a line break", "integration", a.integration, "error", err)
+	}
 }

@@ -81,6 +81,7 @@ func (r *recorder) ledger(preview *IntegrationPreview) map[string]service.Operat
 		"integration.checkTable":     func(context.Context, *service.Call, json.RawMessage) (any, error) { return "", nil },
 		"integration.marked":         func(context.Context, *service.Call, json.RawMessage) (any, error) { return []int{}, nil },
 		"integration.mirror":         func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil }, // a trial removes no rows
+		"integration.isTruncated":    func(context.Context, *service.Call, json.RawMessage) (any, error) { return false, nil },
 		"integration.hasUnknownMail": func(context.Context, *service.Call, json.RawMessage) (any, error) { return false, nil },
 		"integration.commit": func(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) {
 			var commit struct {

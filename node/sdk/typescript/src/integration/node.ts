@@ -45,6 +45,9 @@ export const judgeResponse = (response: Judged, expected: Expectation): Verdict 
 
 export const mirrorOperation = (call: MirrorCall): unknown => host("integration.mirror", call);
 
+/** Notes how a text ends, and reports whether its last record must be rejected. */
+export const isTruncated = (end: { entry: string; terminated: boolean; mayBeCut: boolean }): boolean => host("integration.isTruncated", end) === true;
+
 /** Reports whether an earlier attempt has sent a mail to all its recipients. It fails while that is unknown. */
 export const wasMailed = (messageID: string): boolean => host("integration.mailed", { message_id: messageID }) === true;
 

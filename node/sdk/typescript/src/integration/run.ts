@@ -25,6 +25,7 @@ import { originOf, Reopened } from "./reopened";
 import { RepeatedKeys } from "./repeated";
 import { digestOf, type Resend, resendConflict, type ResendState, withLeftovers } from "./resend";
 import { RowWriters } from "./rowwriters";
+import { rejectTruncated } from "./truncation";
 import type { Batch, Counts, Data, Integration, Meta, RunInfo } from "./types";
 
 /** A smaller batch is a whole message, or the end of one. */
@@ -203,7 +204,8 @@ class Attempt implements ItemDetails {
     if (changed || batch.end !== undefined) this.deliverBacklog(); // either can fail the run
     if (changed) throw changed;
     this.mirror?.noteRead(batch);
-    if (batch.end !== undefined) checkEnd(integration, batch, this.mirror);
+    if (batch.end !== undefined && this.info.mirrors) checkEnd(integration, batch, this.mirror);
+    else if (batch.end !== undefined) rejectTruncated(this.info, batch, this.ahead.at(-1));
     if (batch.skipped) {
       this.overlap.settle(); // the counts of the previous batch must not include them
       this.account.count("skipped", batch.skipped);

@@ -76,6 +76,8 @@ export interface Batch {
   errors?: { [index: number]: string };
   /** In the last batch of a file or of an archive's entry: it has no records, or whether its text ends with a line break. */
   end?: "empty" | "terminated" | "unterminated";
+  /** No line break follows its last record, which would also be valid if its end were missing. */
+  mayBeCut?: boolean;
   /** The indexes of the rows that are totals, or remarks below one. */
   totals?: number[];
   /** The number of lines below the table, and of repeated headers. */
