@@ -109,7 +109,7 @@ export class Delivery {
       if (outlet.late || !this.needsResultIDs(outlet)) continue;
       const perRow = outlet.identity.state?.perRow === true;
       restoreUnmarkedPart(outlet, this.outlets, items);
-      identifyResults(outlet, items, records, this.progress, perRow ? (item) => this.rowOf(item) : undefined);
+      identifyResults(outlet, items, records, this.progress, perRow ? (item) => this.rowOf(item) : undefined, resend?.state.receipts?.[outlet.identity.id]?.ids);
       if (!resend && !perRow) reopenDisplaced(outlet, items, records, this.progress);
     }
     this.options.reopened?.restore(items, this.outlets);

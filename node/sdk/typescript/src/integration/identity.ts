@@ -9,6 +9,8 @@ export interface Identity extends Destination {
   name: string;
   /** It has received something. */
   used?: boolean;
+  /** It is missing if a release that omitted nulls from requests has started the delivery. */
+  sendsNulls?: boolean;
   /** The digest of the last input from which a resend delivered to it, and the number of results that resends added. */
   input?: string;
   added?: number;
@@ -90,6 +92,7 @@ export function identifyTargets(targets: readonly Target[], earlier: readonly Id
     let id = derivedID(targets[i]!, one);
     while (all.some((other) => other.id === id)) id += "+";
     one.id = id;
+    one.sendsNulls = true;
   }
   return all;
 }

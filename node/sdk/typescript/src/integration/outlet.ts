@@ -1,4 +1,5 @@
 // A target during one attempt, and what it has yet to receive of the current batch.
+import { formerIDs } from "./formerresults";
 import type { Identity } from "./identity";
 import type { Item } from "./item";
 import type { Records } from "./node";
@@ -89,9 +90,9 @@ export function placeOf(outlet: Outlet, item: Item, id: string): string {
 
 /**
  * Identifies the results of a batch, or their keys, and looks up which of them earlier attempts have delivered. With
- * `rowOf`, equal results of different rows have different IDs.
+ * `rowOf`, equal results of different rows have different IDs. `inherited` are the IDs that a resent record has delivered.
  */
-export function identifyResults(outlet: Outlet, items: Item[], records: Records, progress: Progress, rowOf?: (item: Item) => unknown): void {
+export function identifyResults(outlet: Outlet, items: Item[], records: Records, progress: Progress, rowOf?: (item: Item) => unknown, inherited?: string[]): void {
   const { index, offsets, keyOf } = outlet;
   const results: Data[] = [];
   // Finished items count too, so that the second of two equal results has the same ID in each attempt.
@@ -104,6 +105,11 @@ export function identifyResults(outlet: Outlet, items: Item[], records: Records,
   }
   const scope = resultScope(outlet.identity);
   const ids = (outlet.resultIDs = records.identify(scope, keyOf ? results.map(keyOf) : results));
+  if (!outlet.identity.sendsNulls) {
+    for (const [i, id] of formerIDs(outlet.writer, outlet.identity, results, records)) {
+      if (inherited?.includes(id) || progress.received(outlet.identity, scope, [id]).length > 0) ids[i] = id;
+    }
+  }
   const found = progress.received(outlet.identity, scope, ids);
   outlet.received.clear();
   for (let i = 0; i < found.length; i++) outlet.received.add(ids[found[i]!]!);

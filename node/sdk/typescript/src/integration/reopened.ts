@@ -2,6 +2,7 @@
 import { hash } from "@signalbox/sdk";
 import { type Comparison, remembers } from "./changed";
 import { Invalid } from "./errors";
+import { formerIDs } from "./formerresults";
 import { type Identity, identifyTargets } from "./identity";
 import type { Item } from "./item";
 import type { OpenEntry } from "./ledger";
@@ -192,7 +193,8 @@ export class Reopened {
     if (!complete && known.size === 0) return;
     // Writing a key again is harmless, and a file of every run must be complete.
     if (!item.problem && (outlet.keyOf || (writer.kind === "run" && !this.deliversOnce))) return;
-    const received = this.idsOf(item, outlet, identity).map((id) => known.has(id));
+    const former = formerIDs(writer, identity, item.results?.[outlet.index] ?? [], this.run.records, true);
+    const received = this.idsOf(item, outlet, identity).map((id, i) => known.has(id) || known.has(former.get(i) ?? id));
     const hasAll = complete && (this.deliversOnce || outlet.late !== undefined || !received.includes(false));
     if (hasAll && !item.delivered?.includes(outlet.name)) (item.delivered ??= []).push(outlet.name);
     for (const [place, id] of resultIDsOf(outlet, item).entries()) {
