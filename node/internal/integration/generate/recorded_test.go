@@ -117,7 +117,8 @@ func (r *recorder) commit(_ context.Context, _ *service.Call, args json.RawMessa
 		if err != nil {
 			return nil, err
 		}
-		r.add("rejections", string(text))
+		// The release's stored targets lack this flag, which is how a later run recognizes them.
+		r.add("rejections", strings.ReplaceAll(string(text), `"sendsNulls":true,`, ""))
 	}
 	return nil, nil
 }

@@ -26,8 +26,8 @@ func (v *envelope) addFields(object *ordered.Object, parent []string, s scope) {
 	for key, value := range object.All() {
 		path, name := append(slices.Clip(parent), key), simplified(key)
 		isContainer := containers.MatchString(name) || wordsOf(key).contains("paging", "pagination", "pager") || isIndex(key)
-		if list, ok := value.([]any); ok && len(list) == 1 && !linkLists[name] && (isContainer || textOf(list[0]) != "") {
-			value = list[0] // JSON that was converted from XML wraps each value
+		if !linkLists[name] {
+			value = unwrapped(value, isContainer)
 		}
 		inner, isObject := value.(*ordered.Object)
 		switch {
@@ -54,6 +54,15 @@ func (v *envelope) addFields(object *ordered.Object, parent []string, s scope) {
 	}
 }
 
+// unwrapped returns the only element of a list, because JSON that was converted from XML wraps each value.
+func unwrapped(value any, isContainer bool) any {
+	list, ok := value.([]any)
+	if ok && len(list) == 1 && (isContainer || textOf(list[0]) != "") {
+		return list[0]
+	}
+	return value
+}
+
 // within returns the scope of an object that is not known to describe the list.
 func (s scope) within(key string, object *ordered.Object) scope {
 	s.nested = true
@@ -78,7 +87,8 @@ func (v *envelope) addField(f field, key string, s scope) {
 	case isCertain && !s.doubtful && !isVague, v.Mirror && f.path != nil:
 		f.meaning = m
 	}
-	if f.size = s.size; !s.nested {
+	f.size = s.size
+	if !s.nested {
 		f.name = simplified(key)
 	}
 	v.fields = append(v.fields, f)

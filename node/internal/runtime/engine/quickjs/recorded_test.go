@@ -123,7 +123,7 @@ func (r recording) tookNilForValue(call int) bool {
 
 // rejectedEpoch reports whether a call has passed 0 in the format unix_ms, which the release rejected.
 func (r recording) rejectedEpoch(call int) bool {
-	return strings.Contains(r.function, `"unix_ms"`) && strings.Trim(r.calls[call][0], `" `) == "0"
+	return strings.Contains(r.function, `"unix_ms"`) && strings.Trim(r.calls[call][0], `" -`) == "0"
 }
 
 func (r recording) title() string {
