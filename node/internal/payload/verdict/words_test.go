@@ -68,8 +68,12 @@ func TestEmptyPageAfterTheTotal(t *testing.T) {
 		read   int
 		want   bool
 	}{
-		{`"total":8`, 8, true}, {`"total":0`, 0, true}, {`"total":8`, 6, false},
-		{`"count":0`, 0, false}, {`"total":0`, 6, false}, {`"total":8,"has_more":true`, 8, false},
+		{`"total":8`, 8, true},
+		{`"total":0`, 0, true},
+		{`"total":8`, 6, false},
+		{`"count":0`, 0, false},
+		{`"total":0`, 6, false},
+		{`"total":8,"has_more":true`, 8, false},
 	} {
 		e := verdict.Expectation{Role: verdict.Source, Records: items.Records, Page: &verdict.Page{Read: verdict.Progress{Records: c.read}}}
 		if v := verdict.Judge(example{body: `{"items":[],"next":"?p=9",` + c.fields + `}`}.response(), e); v.Exhausted != c.want {
