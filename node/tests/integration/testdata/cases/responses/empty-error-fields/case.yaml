@@ -1,4 +1,4 @@
-about: Fields for errors that report none, and the state of a created resource, are successes.
+about: Fields for errors that report none are successes. A resource that the request has created in a failed state is not.
 runs:
   - input: "sku;price\nA;1\nB;1\nC;1\nD;1\n"
     replies:
@@ -11,4 +11,5 @@ runs:
       - 'POST /prices {"sku":"B","price":"1"}'
       - 'POST /prices {"sku":"C","price":"1"}'
       - 'POST /prices {"sku":"D","price":"1"}'
-    counts: {written: 4}
+    counts: {written: 3, rejected: 1}
+    rejections: [{line: 5, reason: '"status":"failed"'}]
