@@ -147,6 +147,8 @@ type Call struct {
 	root  *Call
 	task  Task // only of a root call
 
+	failure *Error
+
 	parent *Call
 	endsMu sync.Mutex
 	ends   []func()
@@ -214,6 +216,9 @@ func (c *Call) Parent() *Call { return c.parent }
 
 // Begun reports whether the service was called; else the call was refused before.
 func (c *Call) Begun() bool { return c.begun }
+
+// Failure returns the service's error, or nil. It is set before the functions of [Call.AtEnd] run.
+func (c *Call) Failure() *Error { return c.failure }
 
 // Nested reports whether another service made the call. Engines admit only root
 // calls through their limits, so that a tree of calls cannot wait for itself.

@@ -201,6 +201,7 @@ func (i *Invoker) admitted(ctx context.Context, c *Call, e *entry, inFlight int6
 		err = c.runChecks()
 	}
 	if err != nil {
+		c.failure = err
 		return nil, err
 	}
 	if e.settings.ValidateOutput && !c.Reply.hasBody() {

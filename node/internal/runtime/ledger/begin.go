@@ -298,10 +298,12 @@ func (l *Ledger) attemptOf(c *service.Call) (*attempt, error) {
 func (l *Ledger) release(a *attempt, cause error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	switch {
+	switch failure := a.call.Failure(); {
 	case a.ended:
 	case a.control.Stopped(), service.AsError(cause).Fault().Code == service.CodeCanceled:
 		l.publish(a, integrations.RunInterrupted, "")
+	case failure != nil && failure.Code == service.CodeMemory: // the script had no memory left to report that
+		l.publish(a, integrations.RunFailed, failure.Message)
 	default:
 		l.publish(a, integrations.RunFailed, "the call ended before the run; signalbox trace "+a.origin.CID+" shows why")
 	}
