@@ -56,7 +56,8 @@ func (g *generator) declareSource() {
 			o.read = g.fieldNotation(at+".read", o.typ, f.Read)
 			g.declare(p, origin{operand: o, optional: f.Optional})
 		}
-		g.sampled = g.sampled || !f.Optional && !(typesColumns && f.Type != "")
+		onlyTypesColumn := typesColumns && f.Type != ""
+		g.sampled = g.sampled || !f.Optional && !onlyTypesColumn
 	}
 }
 
