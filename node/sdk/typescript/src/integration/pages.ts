@@ -106,7 +106,7 @@ class Pager {
       const next = (style === "link" ? verdict.link : this.#nextIn(body)) ?? "";
       const last = ["", false, 0].includes(next);
       if (records.length === 0 && (last || next === previous)) return this.#end("the next page is empty", verdict.more);
-      if (records.length === 0 && verdict.exhausted) return;
+      if (records.length === 0 && verdict.exhausted) break;
       emptyPages = records.length === 0 ? emptyPages + 1 : 0;
       if (emptyPages > maxEmptyPages) throw this.#endless(maxEmptyPages);
       if (records.length > 0 && this.#repeats(records)) throw this.#repetition();
