@@ -105,8 +105,8 @@ class Pager {
       const { body, records, verdict } = page;
       const next = (style === "link" ? verdict.link : this.#nextIn(body)) ?? "";
       const last = ["", false, 0].includes(next);
-      if (records.length === 0 && (last || next === previous)) return this.#end("the next page is empty", verdict.more);
-      if (records.length === 0 && verdict.exhausted) break;
+      const evidence = verdict.exhausted ? undefined : verdict.more;
+      if (records.length === 0 && (last || next === previous || verdict.exhausted)) return this.#end("the next page is empty", evidence);
       emptyPages = records.length === 0 ? emptyPages + 1 : 0;
       if (emptyPages > maxEmptyPages) throw this.#endless(maxEmptyPages);
       if (records.length > 0 && this.#repeats(records)) throw this.#repetition();
