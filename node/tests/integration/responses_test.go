@@ -57,6 +57,9 @@ func (a *accountsAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if special, ok := a.bodies[name]; ok {
 		body = special
 	}
+	if strings.Contains(a.bodies[name], `"error"`) {
+		w.Header().Del("Location") // nothing was created
+	}
 	w.Header().Set("Content-Type", "application/json")
 	fmt.Fprint(w, body)
 }

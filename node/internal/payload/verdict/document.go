@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/library/xmlmap"
 )
@@ -21,6 +22,8 @@ var htmlStart = regexp.MustCompile(`(?is)^(<\?xml.*?\?>|<!--.*?-->|\s)*<(!doctyp
 type document struct {
 	root  any // as from [ordered.Decode]; nil unless the body is a JSON object or array, or XML
 	isXML bool
+
+	isMalformedXML bool
 }
 
 func trimmed(body []byte) []byte { return bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff"))) }
@@ -36,9 +39,11 @@ func parse(body []byte) document {
 			return document{root: root}
 		}
 	case text[0] == '<' && !isWebPage(text):
-		if root, err := xmlmap.Parse(text, xmlmap.ParseOptions{Strip: true, Trim: true, Unicode: utf8.Valid(text)}); err == nil {
-			return document{root: root, isXML: true}
+		root, err := xmlmap.Parse(text, xmlmap.ParseOptions{Strip: true, Trim: true, Unicode: utf8.Valid(text)})
+		if err != nil {
+			return document{isMalformedXML: fault.Code(err) == "xml.syntax"}
 		}
+		return document{root: root, isXML: true}
 	}
 	return document{}
 }

@@ -12,7 +12,7 @@ import (
 // The fields that can report an error.
 var (
 	successFlags = namesOf("ok success succeeded successful issuccess issuccessful")
-	errorLists   = namesOf("error errors errorlist errormessages usererrors validationerrors fault")
+	errorLists   = namesOf("err error errors errorlist errormessages usererrors validationerrors fault")
 	errorCodes   = namesOf("errorcode errcode errno errornumber haserror haserrors iserror errorcount numerrors")
 	errorTexts   = namesOf("errormessage errormsg errmsg errordescription errortext faultstring")
 	statusNames  = namesOf("status stat statuscode httpstatus httpstatuscode result resultcode ack outcome severity")
@@ -21,6 +21,8 @@ var (
 		"resultstatus returncode deliverystatus sendstatus messagestatus processingstatus importstatus")
 	// failureCounts describe the request only at the top. Further down, they are the statistics of a resource.
 	failureCounts = namesOf("failed failures failedcount failurecount failedrecordcount")
+	// tallies show that a number named success next to them is a count.
+	tallies = namesOf("failed failures errors pending queued skipped")
 )
 
 var (
@@ -31,6 +33,7 @@ var (
 	failedWords  = namesOf("error fail failed failure fatal nok partialfailure")
 	successWords = namesOf("ok success warning")
 	noError      = regexp.MustCompile(`(?i)^(0*|200|false|null|none|no?|n/a|ok|success|no[ _]?errors?)$`)
+	fraction     = regexp.MustCompile(`(?i)^-?(\d*\.\d+(e[-+]?\d+)?|\d+e-\d+)$`)
 	// errorLine matches a short text that is nothing but an error.
 	errorLine = regexp.MustCompile(`(?i)^(fatal )?(error|failed|failure)($|[:!]\s*(.*))`)
 )
@@ -79,6 +82,7 @@ type signs struct {
 	reported  bool // such as error or errors
 	failed    bool // the status is a word such as error. It can also be that of a resource
 	refused   bool // the status has a word such as rejected, which can likewise describe a resource
+	negative  bool // the status is false, which can also be that of an inactive resource
 	httpError bool // the status or code is that of an HTTP error
 	explained bool // there is a message
 }
@@ -94,10 +98,11 @@ func signsOf(object *ordered.Object, isEcho func(name string, value any) bool) (
 		counts := func(found bool) bool { return found && !isEcho(name, value) }
 		switch {
 		case successFlags[name]:
-			s.denied = s.denied || counts(is(value, "false"))
+			s.denied = s.denied || counts(is(value, "false") || is(value, "0") && !hasTally(object))
 			s.confirmed = s.confirmed || counts(is(value, "true"))
 		case errorTexts[name]:
 			hasText = hasText || counts(isInformative(value))
+		case errorLists[name] && fraction.MatchString(textOf(value)): // a measurement
 		case isErrorName(name):
 			s.reported = s.reported || counts(isInformative(value))
 			hasZeroCode = hasZeroCode || errorCodes[name] && !isBlank(value)
@@ -105,6 +110,7 @@ func signsOf(object *ordered.Object, isEcho func(name string, value any) bool) (
 			word, state := simplified(textOf(value)), stateOf(value)
 			s.refused = s.refused || counts(isRefusal(state))
 			s.failed = s.failed || counts(failedWords[word] || isRefusal(state) && state.has(requestWords))
+			s.negative = s.negative || counts(is(value, "false"))
 			s.httpError = s.httpError || counts(strings.Contains(name, "status") && isHTTPError(value))
 			s.confirmed = s.confirmed || name == "ack" && successWords[word]
 		case name == "code":
@@ -118,6 +124,11 @@ func signsOf(object *ordered.Object, isEcho func(name string, value any) bool) (
 	s.reported = s.reported || hasText && !hasZeroCode // with the code 0, the text is a confirmation
 	s.httpError = s.httpError || hasHTTPCode && s.explained
 	return s
+}
+
+func hasTally(object *ordered.Object) bool {
+	_, err := strconv.Atoi(textOf(member(object, tallies)))
+	return err == nil
 }
 
 // stateOf returns the words of a state, and none for a longer text, which is content.

@@ -129,6 +129,9 @@ const (
 	Login     Cause = "login"     // the credentials are, so a message can wait for new ones
 	Forbidden Cause = "forbidden" // likewise, but it can concern one record
 	Throttled Cause = "throttled" // or temporarily unavailable
+
+	// Unconfirmed rejects a record whose request may have had its effect. Only an operator may repeat it.
+	Unconfirmed Cause = "unconfirmed"
 )
 
 // Verdict is the meaning of a response.
@@ -143,6 +146,9 @@ type Verdict struct {
 	// Repeatable is set if the body reports a temporary failure of the whole request, which the connection has not seen.
 	Repeatable bool    `json:"repeatable,omitempty"`
 	Pause      float64 `json:"pause,omitempty"` // in seconds, if the response names one
+
+	// Document replaces the body of a target's response, which has a script's notices around it.
+	Document string `json:"document,omitempty"`
 
 	Empty bool     `json:"empty,omitempty"` // it has no records, and its body must not be read
 	More  string   `json:"more,omitempty"`  // the evidence of further pages

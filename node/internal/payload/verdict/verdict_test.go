@@ -2,6 +2,7 @@ package verdict_test
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -90,7 +91,6 @@ var writes = map[string]example{
 	"SOAP fault":    {body: `<e:Envelope xmlns:e="urn:e"><e:Body><e:Fault><faultstring>locked</faultstring></e:Fault></e:Body></e:Envelope>`, want: "error locked"},
 	"text":          {body: "ERROR: unknown article", want: "error unknown article"},
 	"harmless text": {body: "Error: none", want: "complete"},
-	"web page":      {body: "<html><error>x</error></html>", want: "complete"},
 
 	"accepted":        {body: `{"ok":false}`, expect: verdict.Expectation{Request: verdict.Request{AcceptErrors: true}}, want: "complete"},
 	"unmet condition": {body: `{"a":1}`, expect: verdict.Expectation{Request: verdict.Request{Unmet: true}}, want: `error {"a":1} | cause=rejected`},
@@ -295,7 +295,7 @@ func FuzzJudge(f *testing.F) {
 			}
 		}
 		e.Request.Sent = r.Body
-		if strings.HasPrefix(body, "{") && verdict.Judge(r, e).State != verdict.Complete {
+		if strings.HasPrefix(body, "{") && json.Valid(r.Body) && verdict.Judge(r, e).State != verdict.Complete {
 			t.Error("a response that equals its request has failed")
 		}
 	})

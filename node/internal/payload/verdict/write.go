@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -25,6 +26,8 @@ func judgeWrite(r Response, request Request) Verdict {
 		return failure("the API redirected the request with %d, which drops its body; check the URL and the credentials", r.Redirects[changed].Status)
 	case changed >= 0 || isSuccess(r.Status):
 		return judgeResult(r, request)
+	case r.Status == http.StatusSeeOther:
+		return inDoubt(request, "the API returned 303 (if that is its usual response, set follow_redirects on the connection)", "")
 	case blamesRecord(r, request):
 		return rejection(r)
 	}
@@ -48,43 +51,80 @@ func blamesRecord(r Response, request Request) bool {
 func judgeResult(r Response, request Request) Verdict {
 	// After a 303, the body is that of another request.
 	seeOther := slices.ContainsFunc(r.Redirects, func(step Redirect) bool { return step.Status == http.StatusSeeOther })
-	examines := !request.AcceptErrors && !seeOther
-	if !examines && !request.Unmet {
-		return Verdict{State: Complete}
-	}
-	root, text := parse(r.Body).root, string(trimmed(r.Body))
-	if examines {
-		search := errorSearch{sent: request.Sent, inResource: request.NamesResource}
-		if found := search.in(root, true); found != nil {
-			return reportedFailure(r, diagnosisOf(found), encode(found), search.inPart)
+	isCreated := seeOther || r.Status == http.StatusCreated || r.Headers["location"] != ""
+	body := resultOf(r.Body)
+	if !request.AcceptErrors && !seeOther {
+		if flaw := body.flaw(r.Headers); flaw != "" && !isCreated {
+			return inDoubt(request, "the response is "+flaw+" (if that is usual, set error_response to accept)", excerpt(string(r.Body)))
+		}
+		if found, ok := body.reportedError(request); ok {
+			return reportedFailure(r, request, found, isCreated)
 		}
 	}
-	if !request.Unmet && (root != nil || !isErrorLine(text)) {
-		return Verdict{State: Complete}
+	switch {
+	case request.Unmet:
+		return reportedFailure(r, request, body.whole(), isCreated)
+	case body.hasNotices:
+		return Verdict{State: Complete, Document: string(body.text)}
 	}
-	diagnosis := text
-	if object, ok := root.(*ordered.Object); ok {
-		diagnosis = diagnosisOf(object)
-	}
-	if root != nil {
-		text = encode(root)
-	}
-	return reportedFailure(r, diagnosis, text, seeOther || len(elements(root)) > 1)
+	return Verdict{State: Complete}
 }
 
-func reportedFailure(r Response, diagnosis, text string, inPart bool) Verdict {
-	if v, ok := temporaryFailure(r, diagnosis, inPart); ok {
+func reportedFailure(r Response, request Request, found report, isCreated bool) Verdict {
+	if isCreated {
+		return inDoubt(request, "the response reports a failure, but also that something was created", found.quote())
+	}
+	if v, ok := temporaryFailure(r, found.diagnosis, found.inPart); ok {
 		return v
 	}
-	if len(text) > maxQuote && diagnosis != "{}" { // the error can follow a long record
-		text = diagnosis
-	}
 	v := failure("the response reports a failure")
-	v.Cause, v.Quote = Rejected, excerpt(text)
-	if text == "" {
-		v.Quote = "null"
-	}
+	v.Cause, v.Quote = Rejected, found.quote()
 	return v
+}
+
+// inDoubt rejects a record whose request may have had its effect.
+func inDoubt(request Request, reason, quote string) Verdict {
+	isIdempotent := slices.Contains([]string{http.MethodGet, http.MethodPut, http.MethodDelete}, strings.ToUpper(request.Method))
+	if isIdempotent {
+		return Verdict{State: Failed, Cause: Rejected, Reason: reason, Quote: quote}
+	}
+	return Verdict{State: Failed, Cause: Unconfirmed, Reason: reason + "; check the remote system before you resend the record", Quote: quote}
+}
+
+// report is the part of a response that shows a failure.
+type report struct {
+	text      string
+	diagnosis string // its fields that describe the error
+	inPart    bool   // it is one of several results
+}
+
+func (r report) quote() string {
+	if len(r.text) > maxQuote && r.diagnosis != "{}" { // the error can follow a long record
+		return excerpt(r.diagnosis)
+	}
+	return cmp.Or(excerpt(r.text), "null")
+}
+
+// reportedError returns the error that a body reports, if any.
+func (r result) reportedError(request Request) (report, bool) {
+	search := errorSearch{sent: request.Sent, inResource: request.NamesResource}
+	if found := search.in(r.root, true); found != nil {
+		return report{text: encode(found), diagnosis: diagnosisOf(found), inPart: search.inPart}, true
+	}
+	text := string(r.text)
+	return report{text: text, diagnosis: text}, r.root == nil && (isErrorLine(text) || strings.EqualFold(text, "false"))
+}
+
+// whole returns the report for a body that does not meet the user's condition.
+func (r result) whole() report {
+	all := report{text: string(r.text), diagnosis: string(r.text), inPart: len(elements(r.root)) > 1}
+	if r.root != nil {
+		all.text = encode(r.root)
+	}
+	if object, ok := r.root.(*ordered.Object); ok {
+		all.diagnosis = diagnosisOf(object)
+	}
+	return all
 }
 
 // errorSearch finds an error at any depth of a target's response.
@@ -116,7 +156,7 @@ func (s *errorSearch) in(value any, isTop bool) *ordered.Object {
 				return found
 			}
 		}
-		if s.reports(v) || isTop && s.countsFailures(v) {
+		if s.reports(v, isTop) || isTop && s.countsFailures(v) {
 			return v
 		}
 	}
@@ -137,13 +177,15 @@ func (s *errorSearch) inField(parent *ordered.Object, key string, value any) *or
 	return nil
 }
 
-func (s *errorSearch) reports(object *ordered.Object) bool {
+func (s *errorSearch) reports(object *ordered.Object, isTop bool) bool {
 	found := signsOf(object, s.isEcho)
 	switch {
 	case found.denied, found.refused && !s.inResource:
 		return true
 	case found.confirmed:
 		return false
+	case found.negative && (found.explained || (isTop || !s.inResource) && !hasOwnValue(object)):
+		return true
 	}
 	// Together with data and without an explanation, the status is that of the resource.
 	failed := found.failed || found.refused
@@ -190,6 +232,8 @@ func (s *errorSearch) addEchoes(value any) {
 	}
 }
 
+var flagDigits = map[string]string{"false": "0", "true": "1"}
+
 // fingerprint returns the values in a structure, whatever their order and types. Servers change both, and add empty fields.
 func fingerprint(value any) string {
 	var texts []string
@@ -205,8 +249,8 @@ func fingerprint(value any) string {
 				add(inner)
 			}
 		default:
-			if !isBlank(v) {
-				texts = append(texts, strings.ToLower(textOf(v)))
+			if text := strings.ToLower(textOf(v)); text != "" {
+				texts = append(texts, cmp.Or(flagDigits[text], text))
 			}
 		}
 	}

@@ -3,7 +3,7 @@ import { hash } from "@signalbox/sdk";
 import type { BlockedRecords } from "./blocked";
 import { type Deferred, deferredOf, resume } from "./deferred";
 import { EarlyMarks } from "./earlymarks";
-import { Incomplete, Invalid } from "./errors";
+import { Incomplete, Invalid, Unconfirmed } from "./errors";
 import { type Item, type Problem, problemOf } from "./item";
 import { LateDelivery } from "./latedelivery";
 import { isFinalKey } from "./latemapping";
@@ -291,6 +291,10 @@ export class Delivery {
         // A resend has only this record, so its IDs do not count the equal requests of others.
         const alone = this.run.records.identify(resultScope(outlet.identity), item.results![outlet.index]!, true);
         item.requests = { ...item.requests, ...Object.fromEntries(resultIDsOf(outlet, item).map((other, j) => [alone[j], this.keyOf(other)])) };
+        if (error instanceof Unconfirmed) {
+          item.unconfirmed = true;
+          this.progress.any = true; // it needs an entry, even if no record is valid
+        }
         if (error instanceof Incomplete) this.rejectIncomplete(item, outlet, error, { [placeOf(outlet, item, id)]: key });
         else this.reject(item, outlet, error);
         return;

@@ -4,6 +4,9 @@ export class Invalid extends Error {}
 /** Fails a job's run without a retry. */
 export class Unrecoverable extends Invalid {}
 
+/** Rejects a record whose request may have had its effect. Later runs omit it, so only a resend repeats the request. */
+export class Unconfirmed extends Invalid {}
+
 /** Rejects a record that has a list or fields instead of a single value. */
 export class NotSingle extends Invalid {}
 

@@ -1,11 +1,11 @@
 import { type Ctx, form, type HttpOptions, type HttpResponse, ServiceError } from "@signalbox/sdk";
-import { Invalid } from "./errors";
+import { Invalid, Unconfirmed } from "./errors";
 import { withIntent } from "./intent";
 import { describeValues, detailsOf, rejecting, unsendable } from "./refusal";
 import { withoutNulls } from "./requests";
 import { documentOf, fieldsOf } from "./responsefields";
 import type { Data, Meta, RequestWriter, RunInfo, Writer } from "./types";
-import { judge, repeating } from "./verdict";
+import { judge, repeating, type Verdict } from "./verdict";
 
 /** The settings that HTTP and SOAP targets share. */
 export interface RequestTargetOptions {
@@ -57,31 +57,34 @@ function request(options: HttpTargetOptions, { ctx, meta }: RunInfo, result: Dat
     params: withoutNulls(result.params), query: withoutNulls(result.query), ...requestBody(result, mediaType),
   }));
   const { status, headers, redirects, json, text, base64 } = response;
-  const check = (unmet: boolean): unknown => judge(connection, { status, headers, redirects, json, text, base64 }, {
+  const check = (unmet: boolean): Verdict => judge(connection, { status, headers, redirects, json, text, base64 }, {
     role: "target",
     request: {
       method, unmet, sent: [result.json, result.query], acceptErrors: errorResponse === "accept",
       namesResource: (result.params ?? result.query) !== undefined, ownLogin: hasHeader(own, "authorization"),
     },
   });
-  if (!response.ok || text !== "" || redirects !== undefined) check(false); // an empty success has nothing to judge
+  const isEmptySuccess = response.ok && text === "" && redirects === undefined;
+  const document = isEmptySuccess ? undefined : check(false).document;
   if (!returnsResponse && successWhen === undefined) return undefined;
   const seeOther = redirects?.find((step) => step.status === 303);
-  const fields = fieldsOf(response.ok ? documentOf(response) : undefined, seeOther?.status ?? status, seeOther?.location ?? headers.location);
+  const content = document === undefined ? response : { headers, text: document };
+  const fields = fieldsOf(response.ok ? documentOf(content) : undefined, seeOther?.status ?? status, seeOther?.location ?? headers.location);
   if (successWhen && !successWhen(fields, meta, ctx)) check(true);
   return fields;
 }
 
-/** Returns no response, instead of failing, if a successful one exceeds the connection's limit. A retry would repeat the request. */
+/** Does not fail the attempt if a successful response exceeds the connection's limit, because a retry would repeat the request. */
 function allowingLarge({ returnsResponse, successWhen }: RequestTargetOptions, send: Send): Send {
-  if (!returnsResponse || successWhen !== undefined) return send;
   return (result, key) => {
     try {
       return send(result, key);
     } catch (error) {
       const { response_status: status } = detailsOf(error);
-      if (ServiceError.is(error) && error.code === "too_large" && status >= 200 && status < 300) return undefined;
-      throw error;
+      const isSuccess = status >= 200 && status < 300;
+      if (!ServiceError.is(error, "too_large") || !isSuccess) throw error;
+      if (returnsResponse && successWhen === undefined) return undefined;
+      throw new Unconfirmed(`${error.message}; check the remote system before you resend the record`);
     }
   };
 }

@@ -52,6 +52,8 @@ export interface Item {
   delivered?: string[];
   /** The tables in which its rejected write may have left rows. */
   leftovers?: Leftovers;
+  /** Its rejected request may have had its effect. */
+  unconfirmed?: boolean;
   /** An earlier attempt has stored it as rejected. */
   listed?: boolean;
   /** It already counts as written, although its batch is not finished. */

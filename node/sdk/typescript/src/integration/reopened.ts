@@ -144,7 +144,7 @@ export class Reopened {
 
   /** Returns undefined if only the operator can decide what the targets receive. */
   private open(item: Item, stored: OpenEntry[], outlets: Outlet[]): Entry | "superseded" | undefined {
-    if (stored.some(({ state }) => (state as ResendState).leftovers)) return undefined;
+    if (stored.some(({ state }) => (state as ResendState).leftovers ?? (state as ResendState).unconfirmed)) return undefined;
     const input = digestOf(this.run.records, item.source);
     let identities: Identity[][];
     try {

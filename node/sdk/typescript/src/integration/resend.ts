@@ -16,7 +16,7 @@ interface Receipt {
   values?: string;
 }
 
-/** Stored with a rejection, and never changed, except for `notation`, `requests` and `leftovers`: a resend has its own progress. */
+/** Stored with a rejection, and never changed, except for `notation`, `requests`, `leftovers` and `unconfirmed`: a resend has its own progress. */
 export interface ResendState {
   meta: Meta;
   requests?: Item["requests"] | undefined;
@@ -26,6 +26,7 @@ export interface ResendState {
   /** By the ID of the target, and then by the place of the request. */
   responses?: { [id: string]: (StoredResponse | null)[] };
   leftovers?: Leftovers | undefined;
+  unconfirmed?: boolean | undefined;
   /** The digest of the record. */
   input?: string;
   notation?: string | undefined;

@@ -17,10 +17,12 @@ const isStructure = (value: Data): boolean => typeof value === "object" && value
 
 const isObject = (value: Data): boolean => isStructure(value) && !Array.isArray(value);
 
-const isXML = ({ headers }: HttpResponse): boolean => /^[^;]*[/+]xml\s*(;|$)/i.test(headers["content-type"] ?? "");
+type Content = Pick<HttpResponse, "headers"> & Partial<Pick<HttpResponse, "json" | "text">>;
+
+const isXML = ({ headers }: Content): boolean => /^[^;]*[/+]xml\s*(;|$)/i.test(headers["content-type"] ?? "");
 
 /** Returns the body as JSON, as XML or else as text, whatever its media type claims. */
-export function documentOf(response: HttpResponse): Data {
+export function documentOf(response: Content): Data {
   const text = response.text?.trim() ?? "";
   if (response.json !== undefined || text === "") return response.json;
   try {

@@ -106,7 +106,8 @@ class Attempt implements ItemDetails {
   }
 
   stateOf(item: Item): Omit<ResendState, "meta"> {
-    return { ...this.delivery.receiptsOf(item), leftovers: item.leftovers, notation: this.integration.notation, group: this.pipeline.groupOf(item), collision: item.collision };
+    const { leftovers, unconfirmed, collision } = item;
+    return { ...this.delivery.receiptsOf(item), leftovers, unconfirmed, notation: this.integration.notation, group: this.pipeline.groupOf(item), collision };
   }
 
   run(input: unknown): Counts {
@@ -355,8 +356,9 @@ class Attempt implements ItemDetails {
     const [first] = this.account.unlisted;
     if (!this.resend || !first) return {};
     const state = this.resend.state as ResendState;
-    const { leftovers } = first.state as ResendState;
+    const { leftovers, unconfirmed } = first.state as ResendState;
     if (leftovers) state.leftovers = { ...state.leftovers, ...leftovers };
+    if (unconfirmed) state.unconfirmed = true;
     // A corrected group may have become several, whose progress differs; their marks record it.
     const isKnown = first.count === this.pipeline.read && first.delivered.length > 0;
     const delivered = withLeftovers(isKnown ? first.delivered : (this.resend.delivered ?? []), state);

@@ -1,7 +1,7 @@
 // Acts on the node's verdict on a response, which the Go package payload/verdict reaches.
 import { type HttpResponse, ServiceError } from "@signalbox/sdk";
 import { shown } from "./confidential";
-import { Invalid } from "./errors";
+import { Invalid, Unconfirmed } from "./errors";
 import { judgeResponse, reportRejectedLogin, reportThrottling } from "./node";
 import type { Data } from "./types";
 
@@ -39,9 +39,10 @@ export interface Verdict {
   state: "complete" | "partial" | "error";
   reason?: string;
   quote?: string;
-  cause?: "rejected" | "login" | "forbidden" | "throttled";
+  cause?: "rejected" | "unconfirmed" | "login" | "forbidden" | "throttled";
   repeatable?: boolean;
   pause?: number;
+  document?: string;
   empty?: boolean;
   more?: string;
   link?: string;
@@ -59,6 +60,7 @@ const repeatable = new WeakMap<object, Verdict>();
 function errorOf(connection: string, { reason, quote, cause, pause = defaultPause }: Verdict): Error {
   const message = quote === undefined ? reason! : `${reason!}: ${shown(quote)}`;
   if (cause === "rejected") return new Invalid(`${connection}: ${message}`);
+  if (cause === "unconfirmed") return new Unconfirmed(`${connection}: ${message}`);
   if (cause === "login") return apiFailure(connection, message, { status: 401 }); // a channel then uses no attempt
   return apiFailure(connection, message, cause === "throttled" ? { retry_after_ms: 1000 * pause } : {});
 }
