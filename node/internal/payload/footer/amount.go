@@ -17,9 +17,11 @@ var withUnit = regexp.MustCompile(`^(-?)(?:\p{Sc}|[A-Z]{3}\pZ)?\pZ?([-+]?\d[\d.,
 // amount is the value of a cell with each decimal mark; NaN if it is no number with that mark.
 type amount [len(decimalMarks)]float64
 
+var noAmount = amount{math.NaN(), math.NaN()}
+
 func amountOf(cell string) amount {
 	value := readAmount(cell)
-	if value.isNumber() || !strings.ContainsAny(cell, "0123456789") {
+	if value.isNumber() || !hasDigit(cell) {
 		return value
 	}
 	if parts := withUnit.FindStringSubmatch(cell); parts != nil {
@@ -46,19 +48,46 @@ func (a amount) isNumber() bool { return !math.IsNaN(a[0]) || !math.IsNaN(a[1]) 
 
 func (a amount) isZero() bool { return a[0] == 0 || a[1] == 0 }
 
+// mayBeNegative reports whether a cell that is no number has the sign of a negative one.
+func mayBeNegative(cell string) bool {
+	isSigned := strings.HasPrefix(cell, "-") || strings.HasPrefix(cell, "(") || strings.HasSuffix(cell, "-")
+	return isSigned && hasDigit(cell)
+}
+
+func hasDigit(text string) bool { return strings.ContainsAny(text, "0123456789") }
+
 // total is the sum of a column with each decimal mark. It omits what is no number, as a spreadsheet does.
 type total struct {
 	sums        amount
 	hasFraction [len(decimalMarks)]bool
+	numbers     [len(decimalMarks)]int
+	cells       int // including those that are no numbers
+	hasNegative bool
 }
 
-func (t *total) add(value amount) {
+func (t *total) add(cell string, value amount) {
+	t.cells++
+	t.hasNegative = t.hasNegative || value[0] < 0 || value[1] < 0 || mayBeNegative(cell)
 	for i, v := range value {
 		if !math.IsNaN(v) {
 			t.sums[i] += v
+			t.numbers[i]++
 			t.hasFraction[i] = t.hasFraction[i] || v != math.Trunc(v)
 		}
 	}
+}
+
+// canBe reports whether a value is the sum, or could be if the unreadable cells were numbers.
+func (t *total) canBe(value amount) bool {
+	readable := max(t.numbers[0], t.numbers[1])
+	unreadable := t.cells - readable
+	isDamaged := unreadable > 0 && unreadable <= readable // with more, it is a column of text
+	for i, v := range value {
+		if isDamaged && t.numbers[i] == readable && (t.hasNegative || v > t.sums[i]) {
+			return true
+		}
+	}
+	return t.equals(value)
 }
 
 // equals allows for the errors of floating-point numbers, and for a total of values that were rounded afterwards.

@@ -25,53 +25,92 @@ func (r Row) StartsWith(text string) bool {
 	return i >= 0 && strings.HasPrefix(r.Cells[i], text) || strings.HasPrefix(strings.TrimSpace(r.Text), text)
 }
 
+func (r Row) values() []string {
+	return slices.DeleteFunc(slices.Clone(r.Cells), func(cell string) bool { return cell == "" })
+}
+
+func (r Row) isSentence() bool {
+	const sentenceWords = 3
+	values := r.values()
+	return len(values) == 1 && len(strings.Fields(values[0])) >= sentenceWords
+}
+
 // IsRemark reports whether a row is evidently no record of any table: it has none of the columns, is labeled and has
 // other columns, or is one sentence.
 func (r Row) IsRemark() bool {
-	const sentenceWords = 3
-	filled := slices.DeleteFunc(slices.Clone(r.Cells), func(cell string) bool { return cell == "" })
 	switch {
-	case len(filled) == 0:
+	case len(r.values()) == 0:
 		return true
 	case (r.Irregular || len(r.Cells) == 1) && r.hasFooterLabel():
 		return true
 	}
-	return len(filled) == 1 && (r.Irregular || len(r.Cells) > 2) && len(strings.Fields(filled[0])) >= sentenceWords
+	return (r.Irregular || len(r.Cells) > 2) && r.isSentence()
 }
+
+// IsRemarkBelowTotal is [Row.IsRemark] for a row that follows a total. Elsewhere, it could be a record that lacks values.
+func (r Row) IsRemarkBelowTotal() bool {
+	return r.IsRemark() || r.isSentence() || len(r.values()) == 1 && r.hasFooterLabel()
+}
+
+// MayBeRemark reports whether a row is a remark, or has only one value.
+func (r Row) MayBeRemark() bool { return r.IsRemark() || len(r.values()) == 1 }
 
 // Table summarizes the records above a row. The zero value is empty.
 type Table struct {
 	rows    int
 	columns []column
+	unseen  column // what a further column starts with: the irregular rows so far
 }
 
 type column struct {
 	sum     total
 	section total // since the last totals row
 	filled  int
+	last    string
 }
+
+func (c *column) add(cell string, value amount) {
+	c.filled++
+	c.last = cell
+	c.sum.add(cell, value)
+	c.section.add(cell, value)
+}
+
+func (c *column) canSumTo(value amount) bool { return c.sum.canBe(value) || c.section.canBe(value) }
 
 // Add adds a record.
 func (t *Table) Add(r Row) {
 	t.rows++
 	if r.Irregular {
+		t.addIrregular(r)
 		return
 	}
 	for i, cell := range r.Cells {
 		if i == len(t.columns) {
-			t.columns = append(t.columns, column{})
+			t.columns = append(t.columns, t.unseen)
 		}
 		if cell != "" {
-			c, value := &t.columns[i], amountOf(cell)
-			c.filled++
-			c.sum.add(value)
-			c.section.add(value)
+			t.columns[i].add(cell, amountOf(cell))
 		}
+	}
+}
+
+// addIrregular adds an unreadable value to every column, because the row's amounts could belong to any.
+func (t *Table) addIrregular(r Row) {
+	add := func(c *column) { c.filled++ }
+	if slices.ContainsFunc(r.Cells, hasDigit) {
+		cell := r.Cells[max(0, slices.IndexFunc(r.Cells, mayBeNegative))]
+		add = func(c *column) { c.add(cell, noAmount) }
+	}
+	add(&t.unseen)
+	for i := range t.columns {
+		add(&t.columns[i])
 	}
 }
 
 // EndSection starts the sums for the next subtotal.
 func (t *Table) EndSection() {
+	t.unseen.section = total{}
 	for i := range t.columns {
 		t.columns[i].section = total{}
 	}
@@ -100,7 +139,7 @@ func (t *Table) hasSums(r Row) bool {
 		if !r.Irregular {
 			candidates = t.columns[min(i, len(t.columns)):min(i+1, len(t.columns))]
 		}
-		if slices.ContainsFunc(candidates, func(c column) bool { return c.sum.equals(value) || c.section.equals(value) }) {
+		if slices.ContainsFunc(candidates, func(c column) bool { return c.canSumTo(value) }) {
 			sums++
 		} else {
 			others++
@@ -109,8 +148,26 @@ func (t *Table) hasSums(r Row) bool {
 	return sums > others || sums > 0 && t.hasGap(r)
 }
 
-// IsTotal reports whether a row is labeled as a total, and has the sums of the records.
-func (t *Table) IsTotal(r Row) bool { return r.HasTotalLabel() && t.hasSums(r) }
+// hasOwnID reports whether a row starts with a number that is not a sum. One that repeats the record above, such as a
+// year, identifies no row.
+func (t *Table) hasOwnID(r Row) bool {
+	if len(r.Cells) == 0 || len(t.columns) == 0 {
+		return false
+	}
+	first, value := t.columns[0], amountOf(r.Cells[0])
+	isSum := first.sum.equals(value) || first.section.equals(value)
+	return value.isNumber() && !isSum && r.Cells[0] != first.last
+}
+
+// IsTotal reports whether a row is labeled as a total, has the sums of the records, and has no ID. A label with other
+// words may be a name, such as Total Energies, so it needs a gap, or too many records for a coincidence.
+func (t *Table) IsTotal(r Row) bool {
+	const manyRecords = 5
+	if !r.HasTotalLabel() || t.hasOwnID(r) || !t.hasSums(r) {
+		return false
+	}
+	return r.hasTotalWording() || t.hasGap(r) || t.rows >= manyRecords
+}
 
 // IsSubtotal is [Table.IsTotal] for a row that others follow. Each record with such a label could have the sum so far
 // by chance, so the row must also lack a value, or be called a subtotal.
@@ -118,10 +175,11 @@ func (t *Table) IsSubtotal(r Row) bool {
 	return t.IsTotal(r) && (t.hasGap(r) || r.hasWord(isSubtotalWord))
 }
 
-// IsFooter reports whether a row is a remark, a total, a labeled row with gaps, or a trailer with the number of records.
+// IsFooter reports whether a row is a remark, a labeled row with sums or gaps, or a trailer with the number of records.
+// A footer is expected there, so it needs less evidence than [Table.IsTotal].
 func (t *Table) IsFooter(r Row) bool {
 	switch {
-	case r.IsRemark(), t.IsTotal(r):
+	case r.IsRemark(), r.HasTotalLabel() && t.hasSums(r):
 		return true
 	case r.hasFooterLabel():
 		return t.rows == 0 || t.hasGap(r) || t.hasCount(r)

@@ -24,6 +24,21 @@ func isTotalWord(word string) bool {
 	return strings.HasPrefix(word, "gesamt") || strings.HasSuffix(word, "summe") || strings.HasSuffix(word, "summen")
 }
 
+// isQualifier reports whether a word can be part of a total's wording, as in "Grand total" or "Summe netto".
+func isQualifier(word string) bool {
+	switch word {
+	case "grand", "sub", "overall", "general", "général", "net", "gross", "netto", "brutto", "amount", "betrag", "eur", "usd", "gbp", "chf":
+		return true
+	}
+	return false
+}
+
+// isTotalWording reports whether a text names a total, and nothing else.
+func isTotalWording(text string) bool {
+	isOther := func(word string) bool { return !isTotalWord(word) && !isQualifier(word) }
+	return hasWord(text, isTotalWord) && !hasWord(text, isOther)
+}
+
 // hasWord reports whether one of the first words of a text matches, in lower case.
 func hasWord(text string, matches func(string) bool) bool {
 	count := 0
@@ -51,10 +66,18 @@ func (r Row) label() string {
 // HasTotalLabel reports whether a row's first text has a word such as Total or Summe. It is cheap enough for every row.
 func (r Row) HasTotalLabel() bool { return r.hasWord(isTotalWord) }
 
-// hasWord also reads the start of the line, up to its first gap, because a label can cross fixed columns.
-func (r Row) hasWord(matches func(string) bool) bool {
+// lineStart returns the line up to its first gap, because a label can cross fixed columns.
+func (r Row) lineStart() string {
 	start, _, _ := strings.Cut(strings.TrimSpace(r.Text), "  ")
-	return hasWord(r.label(), matches) || hasWord(start, matches)
+	return start
+}
+
+func (r Row) hasWord(matches func(string) bool) bool {
+	return hasWord(r.label(), matches) || hasWord(r.lineStart(), matches)
+}
+
+func (r Row) hasTotalWording() bool {
+	return isTotalWording(r.label()) || isTotalWording(r.lineStart())
 }
 
 func (r Row) hasFooterLabel() bool {

@@ -88,7 +88,7 @@ func examine(ctx context.Context, d records.Document, check *notation.Check, inp
 	var current recordValues
 	for number := 1; !check.Done(); number++ {
 		record, err := rows.Next()
-		if rows.ended {
+		if rows.ended() {
 			return nil
 		}
 		if err != nil {

@@ -113,32 +113,27 @@ func inEntry(d records.Document, err error) error {
 
 // read sends at least one batch, so that the columns of a table without rows are checked too.
 func (r *reader) read(ctx context.Context, file *records.File, index int, d records.Document) error {
-	rows, sorter := &body{Document: d, skipLast: r.input.skipLast}, newRowSorter(r.input, index, d)
+	rows := &body{Document: d, skipLast: r.input.skipLast}
+	sorter := newRowSorter(r.input, index, rows)
 	defer sorter.close()
 	var b batch
 	var kind rowKind
 	record, err := rows.Next()
 	for ; err == nil; record, err = rows.Next() {
-		if kind, err = sorter.kindOf(ctx, record, false); err != nil {
+		if kind, err = sorter.kindOf(ctx, record); err != nil {
 			return err
 		}
 		if err := r.place(ctx, &b, d, record, kind); err != nil {
 			return err
 		}
 	}
-	if !rows.ended {
+	if !rows.ended() {
 		return err
 	}
 	if r.checksFooter && len(rows.held) > 0 {
 		if err := r.input.requireFooter(ctx, index, d, rows.last, rows.held[0]); err != nil {
 			return err
 		}
-	}
-	if kind == dataRow && len(b.IDs) > 0 {
-		if kind, err = sorter.kindOf(ctx, rows.last, true); err != nil {
-			return err
-		}
-		b.markLast(kind)
 	}
 	b.Skipped, b.End = b.Skipped+len(rows.held), endOf(file, d, b)
 	b.MayBeCut = b.End == "unterminated" && kind == dataRow && len(rows.held) == 0 && file.MayBeCut(rows.last)
@@ -160,14 +155,10 @@ func (r *reader) place(ctx context.Context, b *batch, d records.Document, record
 	if err := r.add(b, d, record); err != nil {
 		return fmt.Errorf("line %d: %w", record.Line, err)
 	}
-	b.markLast(kind)
-	return nil
-}
-
-func (b *batch) markLast(kind rowKind) {
 	if kind == totalRow {
 		b.Totals = append(b.Totals, len(b.IDs)-1)
 	}
+	return nil
 }
 
 // endOf describes how a document ends. Its last batch has its last record, if there is one.

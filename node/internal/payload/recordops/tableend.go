@@ -98,7 +98,7 @@ func (t tables) requireFooters(ctx context.Context) error {
 		for err == nil {
 			_, err = rows.Next()
 		}
-		if !rows.ended {
+		if !rows.ended() {
 			return unlessInvalid(err)
 		}
 		if len(rows.held) == 0 {
@@ -116,20 +116,32 @@ type body struct {
 	skipLast int
 	held     []records.Record // once it has ended, the lines below the table
 	last     records.Record   // that Next has returned
-	ended    bool
+	err      error            // of the document
+}
+
+// peek returns what Next will return.
+func (b *body) peek() (records.Record, error) {
+	for b.err == nil && len(b.held) <= b.skipLast {
+		var record records.Record
+		if record, b.err = b.Document.Next(); b.err == nil {
+			b.held = append(b.held, record)
+		}
+	}
+	if b.err != nil {
+		return records.Record{}, b.err
+	}
+	return b.held[0], nil
 }
 
 // Next implements [records.Reader].
 func (b *body) Next() (records.Record, error) {
-	for len(b.held) <= b.skipLast {
-		record, err := b.Document.Next()
-		if err != nil {
-			b.ended = err == io.EOF //nolint:errorlint // a wrapped one means a truncated file
-			return record, err
-		}
-		b.held = append(b.held, record)
+	record, err := b.peek()
+	if err != nil {
+		return record, err
 	}
-	b.last = b.held[0]
+	b.last = record
 	b.held = b.held[:copy(b.held, b.held[1:])]
-	return b.last, nil
+	return record, nil
 }
+
+func (b *body) ended() bool { return b.err == io.EOF } //nolint:errorlint // a wrapped one means a truncated file

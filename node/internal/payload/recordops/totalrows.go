@@ -22,28 +22,29 @@ const (
 // rowSorter finds the rows of a table that are no records. Close it afterwards.
 type rowSorter struct {
 	summary
-	document   records.Document
+	rows       *body
 	isTable    bool
 	toRow      func(records.Record) footer.Row
 	header     []string
 	afterTotal bool
 }
 
-func newRowSorter(input tables, index int, d records.Document) *rowSorter {
+func newRowSorter(input tables, index int, rows *body) *rowSorter {
+	d := rows.Document
 	return &rowSorter{
-		summary:  summary{input: input, index: index, toRow: rowReader(d, records.Record{})},
-		document: d, toRow: rowReader(d, records.Record{}),
+		summary: summary{input: input, index: index, toRow: rowReader(d, records.Record{})},
+		rows:    rows, toRow: rowReader(d, records.Record{}),
 		isTable: slices.Contains([]string{payload.CSV, payload.XLSX, "fixed"}, d.Format),
 	}
 }
 
-// kindOf examines the next row. Call it again with isLast if that was the last one, and was a [dataRow].
-func (s *rowSorter) kindOf(ctx context.Context, record records.Record, isLast bool) (rowKind, error) {
+// kindOf examines the row that was read last.
+func (s *rowSorter) kindOf(ctx context.Context, record records.Record) (rowKind, error) {
 	if !s.isTable {
 		return dataRow, nil
 	}
 	row := s.toRow(record)
-	isHeader, isRemark := s.repeatsHeader(row), s.afterTotal && row.IsRemark()
+	isHeader, isRemark := s.repeatsHeader(row), s.afterTotal && row.IsRemarkBelowTotal()
 	s.afterTotal = false
 	if !isHeader && !isRemark && !row.HasTotalLabel() {
 		return dataRow, nil
@@ -55,7 +56,7 @@ func (s *rowSorter) kindOf(ctx context.Context, record records.Record, isLast bo
 	case isHeader:
 		s.omit()
 		return headerRow, nil
-	case isRemark, s.IsSubtotal(row), isLast && s.IsTotal(row):
+	case isRemark, s.IsSubtotal(row), s.IsTotal(row) && s.endsTable():
 		s.omit()
 		s.EndSection()
 		s.afterTotal = true
@@ -64,9 +65,19 @@ func (s *rowSorter) kindOf(ctx context.Context, record records.Record, isLast bo
 	return dataRow, nil
 }
 
+// endsTable reports whether no record follows the current row directly. It overwrites that row's cells.
+func (s *rowSorter) endsTable() bool {
+	record, err := s.rows.peek()
+	if err != nil {
+		return s.rows.ended()
+	}
+	next := s.toRow(record)
+	return next.MayBeRemark() || s.repeatsHeader(next)
+}
+
 func (s *rowSorter) repeatsHeader(row footer.Row) bool {
 	if s.header == nil { // a sheet has read it with its first row
-		s.header = columnsOf(s.document)
+		s.header = columnsOf(s.rows.Document)
 	}
 	same := func(cell, name string) bool { return strings.TrimPrefix(cell, "\ufeff") == name }
 	return len(s.header) > 1 && slices.EqualFunc(row.Cells, s.header, same)

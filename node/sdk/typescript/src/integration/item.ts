@@ -35,7 +35,7 @@ export interface Item {
   /** By the index of the target; undefined if the record is skipped or invalid. */
   results: Data[][] | undefined;
   problem?: Problem;
-  /** It is rejected as a totals row of its table, so it has no key and belongs to no group. */
+  /** It is rejected as a totals row of its table, so it needs no key and belongs to no group. */
   isTotal?: boolean;
   /** It is rejected because its end may be missing. It still passes the steps that find its group. */
   isCut?: boolean;

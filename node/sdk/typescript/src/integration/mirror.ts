@@ -6,7 +6,8 @@ import type { Item } from "./item";
 import { entryOf } from "./meta";
 import type { Started, Withheld } from "./mirrorcall";
 import { deleteAbsent, removalFailure, requireRoom, StillBlocked } from "./mirrordelete";
-import { countOf, InputKeys, UnreadableKey } from "./mirrorkeys";
+import { countOf, hasKey, InputKeys, UnreadableKey } from "./mirrorkeys";
+import { TotalKeys } from "./mirrortotals";
 import { mirrorOperation } from "./node";
 import { rewriteRows } from "./rewrite";
 import { conflictingOwners, type RowWrite, type RowWrites } from "./sharedrows";
@@ -112,6 +113,7 @@ export class Mirror {
 
   private readonly tables: Table[];
   private readonly laterSteps: Step[];
+  private readonly totalKeys: TotalKeys;
   /** The keys, at the step `changed`, of the unchanged records that a later step excludes. */
   private readonly excluded = new Spool<unknown[][]>();
   private counted: boolean;
@@ -128,9 +130,10 @@ export class Mirror {
   private replay: Replay | undefined;
   private isolatedCtx!: Ctx;
 
-  private constructor(tables: Table[], laterSteps: Step[], { counted, overtaken }: Started) {
-    this.tables = tables;
-    this.laterSteps = laterSteps;
+  private constructor(integration: Integration, { counted, overtaken }: Started) {
+    this.tables = tablesOf(integration);
+    this.laterSteps = stepsToReplay(integration, this.tables);
+    this.totalKeys = new TotalKeys(integration, this.tables);
     this.counted = counted;
     this.overtaken = overtaken;
   }
@@ -140,8 +143,7 @@ export class Mirror {
     if (!integration.targets.some(({ writer }) => isMirror(writer))) return undefined;
     const started = mirrorOperation({ start: true }) as Started | null;
     if (!started?.mayRemove) return undefined;
-    const tables = tablesOf(integration);
-    return new Mirror(tables, stepsToReplay(integration, tables), started);
+    return new Mirror(integration, started);
   }
 
   /** Call it before the first batch. `run` has the transaction of a job's query. */
@@ -157,16 +159,17 @@ export class Mirror {
     if (ids) this.content = hash("sha256", this.content + ids.join());
   }
 
-  /** Notes the keys of a batch. Call it before the batch is delivered. */
-  observe(items: Item[]): void {
+  /** Notes the keys of a batch. Call it before the batch is delivered. `totals` are those of its items that are totals rows. */
+  observe(items: Item[], totals: Item[]): void {
     this.anyRecord ||= items.length > 0;
     if (!this.counted && items.some((item) => item.results !== undefined || item.unchanged)) this.count();
     if (this.withheld) return;
     this.anyOmitted ||= items.some((item) => item.unchanged);
-    const replayed = this.replay?.run(items);
+    const replayed = this.replay?.run(items.filter((item) => item.unchanged));
     const included = replayed?.excluded.size ? items.filter((item) => !replayed.excluded.has(item)) : items;
     if (included !== items) this.excluded.add([...replayed!.excluded].map((item) => item.changedKey!));
     for (let place = 0; place < this.tables.length; place++) this.observeTable(place, included, replayed);
+    if (totals.length > 0) this.totalKeys.note(totals, this.run, this.metaOf);
   }
 
   /** Makes the rows that an earlier attempt has written due again, if another run may have changed or removed them. */
@@ -301,7 +304,7 @@ export class Mirror {
     try {
       if (!problem) return selectedKeys(item.record, metaOf(item), ctx);
       const found = stepsPassed(problem.stage) >= steps ? keys(item.record, metaOf(item), ctx) : undefined;
-      if (found?.every((row) => key.every((name) => (row[name] ?? "") !== ""))) return found;
+      if (found?.every((row) => hasKey(row, key))) return found;
     } catch (error) {
       if (!(error instanceof Invalid)) throw error;
     }
@@ -322,8 +325,8 @@ export class Mirror {
   }
 
   /** Returns the keys, at the step `changed`, of the records that disagree about a row. */
-  private conflictingOwners(tx: SqlExecutor, { mirroring, writes, comparable, count }: Table, absent: number): unknown[][] {
-    const hasRowPerKey = countOf(tx, mirroring.statements.countAll) - absent === count;
+  private conflictingOwners(tx: SqlExecutor, { mirroring, keys, writes, comparable, count }: Table, absent: number): unknown[][] {
+    const hasRowPerKey = countOf(tx, mirroring.statements.countAll) - absent - keys.rowsOfTotals === count;
     return hasRowPerKey ? [] : conflictingOwners(tx, this.run.records, mirroring, writes, comparable);
   }
 

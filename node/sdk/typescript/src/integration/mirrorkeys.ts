@@ -18,6 +18,9 @@ export class UnreadableKey extends Error {}
 
 export const countOf = (db: SqlExecutor, sql: string): number => Number(db.one(sql)?.n);
 
+/** Reports whether no key column of a row is empty. */
+export const hasKey = (row: Data, key: readonly string[]): boolean => key.every((name) => (row[name] ?? "") !== "");
+
 /** Adds the rows of keys to the temporary table, and returns their number. Listing one twice is harmless. */
 type List = (keys: Data[]) => number;
 
@@ -60,6 +63,13 @@ class KeyList {
     [this.rows, this.lines] = [[], []];
   }
 
+  /** Lists the rows of all keys, and returns their number. */
+  drainAndCount(list: List): number {
+    let count = 0;
+    for (const { keys } of this.batches.drain()) count += list(keys);
+    return count;
+  }
+
   /** Lists the rows of all keys, and returns the first key without one. */
   drain(list: List): UnmatchedKey | undefined {
     let first: UnmatchedKey | undefined;
@@ -78,6 +88,10 @@ export class InputKeys {
   readonly written: KeyList;
   /** Of the records that retain a row if they have one, such as rejected ones. */
   readonly unwritten: KeyList;
+  /** Of the rows that are rejected as totals. They retain a row too, but never prevent a removal. */
+  readonly totals: KeyList;
+  /** The number of rows that `findAbsent` has found for `totals`. */
+  rowsOfTotals = 0;
 
   private readonly writer: TableWriter;
   private readonly mirroring: Mirroring;
@@ -87,6 +101,7 @@ export class InputKeys {
     this.mirroring = writer.mirroring!;
     this.written = new KeyList(this.mirroring.statements);
     this.unwritten = new KeyList(this.mirroring.statements);
+    this.totals = new KeyList(this.mirroring.statements);
   }
 
   endBatch(): void {
@@ -113,19 +128,20 @@ export class InputKeys {
     const listRecoverably: List = (keys) => (driver === "mysql"
       ? statements.bind(keys).reduce((sum: number, params) => sum + tx.exec(statements.addPresent, params).affected, 0)
       : withSavepoint(tx, () => list(keys)));
-    // No row has a key that its column cannot represent.
-    const listRepresentable: List = (keys) => {
+    // No row has a key that causes such an error.
+    const listIgnoring = (isIgnored: (error: unknown) => boolean): List => function listValid(keys): number {
       try {
         return listRecoverably(keys);
       } catch (error) {
-        if (!isUnrepresentable(error)) throw error;
-        return keys.length === 1 ? 0 : listRepresentable(keys.slice(0, keys.length >> 1)) + listRepresentable(keys.slice(keys.length >> 1));
+        if (!isIgnored(error)) throw error;
+        return keys.length === 1 ? 0 : listValid(keys.slice(0, keys.length >> 1)) + listValid(keys.slice(keys.length >> 1));
       }
     };
     try {
       const written = this.written.drain(list);
       const unchanged = listUnchanged(list, statements, writes, comparison);
-      return { written: written ?? unchanged, unwritten: this.unwritten.drain(listRepresentable) };
+      this.rowsOfTotals = this.totals.drainAndCount(listIgnoring((error) => this.writer.rejection(error) !== undefined));
+      return { written: written ?? unchanged, unwritten: this.unwritten.drain(listIgnoring(isUnrepresentable)) };
     } catch (error) {
       throw this.writer.rejection(error) === undefined ? error : new UnreadableKey();
     }

@@ -89,6 +89,11 @@ export class Pipeline {
     return items;
   }
 
+  /** Returns those of the current batch's items that are rejected as totals rows. */
+  totalsIn(items: Item[]): Item[] {
+    return this.hasTotals ? items.filter((item) => item.isTotal) : [];
+  }
+
   /** Whether one of the leading steps that only compute will skip an item. */
   private isFilteredOut(item: Item): boolean {
     if (item.problem) return false;
@@ -108,7 +113,7 @@ export class Pipeline {
   /** Returns the items that are mapped, skipped or invalid. The others wait for `groups`. */
   process(items: Item[]): Item[] {
     if (this.grouping === undefined) return this.complete(items, 0);
-    const skipped = this.hasTotals ? items.filter((item) => item.isTotal) : [];
+    const skipped = this.totalsIn(items);
     const comparedAt = Math.min(this.comparison?.index ?? Infinity, this.groupAt);
     let members = this.prepareMembers(this.hasTotals ? items.filter((item) => !item.isTotal) : items, 0, comparedAt, skipped);
     if (comparedAt < this.groupAt) {

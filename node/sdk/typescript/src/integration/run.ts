@@ -231,7 +231,7 @@ class Attempt implements ItemDetails {
     this.overlap.settle();
     this.ahead = [];
     this.open = items;
-    this.mirror?.observe(items);
+    this.mirror?.observe(items, this.pipeline.totalsIn(items));
     this.account.note("repeated", repeated);
     const skipped = this.backlog?.add(items);
     if (skipped) this.postpone(skipped);

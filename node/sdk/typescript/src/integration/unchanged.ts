@@ -29,13 +29,13 @@ export function isRewritable(integration: Integration, target: Target): boolean 
   return isComparable(target) && (target.mapsUnchanged === true || mapsAll);
 }
 
-/** What the steps have made of unchanged records. A record that one of them rejects is in neither. */
+/** What the steps have made of records. A record that one of them rejects is in neither. */
 export interface Replayed {
   records: Map<Item, Data>;
   excluded: Set<Item>;
 }
 
-/** Runs steps for the unchanged records of one attempt. It does not alter the items. */
+/** Runs steps for records of one attempt that have not passed them. It does not alter the items. */
 export class Replay {
   private readonly transforms: Transform[];
   private readonly metaOf: (item: Item) => Meta;
@@ -48,7 +48,7 @@ export class Replay {
 
   run(items: Item[]): Replayed {
     const replayed: Replayed = { records: new Map(), excluded: new Set() };
-    for (const item of items) if (item.unchanged) replayed.records.set(item, item.record);
+    for (const item of items) replayed.records.set(item, item.record);
     for (const transform of this.transforms) this.apply(transform, replayed);
     return replayed;
   }
