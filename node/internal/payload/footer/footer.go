@@ -159,14 +159,15 @@ func (t *Table) hasOwnID(r Row) bool {
 	return value.isNumber() && !isSum && r.Cells[0] != first.last
 }
 
-// IsTotal reports whether a row is labeled as a total, has the sums of the records, and has no ID. A label with other
-// words may be a name, such as Total Energies, so it needs a gap, or too many records for a coincidence.
+// IsTotal reports whether a row is labeled as a total, and has the sums of the records. With an ID, or with a label such
+// as Total Energies, it may be a record, so it needs a gap, or too many records for a coincidence.
 func (t *Table) IsTotal(r Row) bool {
 	const manyRecords = 5
-	if !r.HasTotalLabel() || t.hasOwnID(r) || !t.hasSums(r) {
+	if !r.HasTotalLabel() || !t.hasSums(r) {
 		return false
 	}
-	return r.hasTotalWording() || t.hasGap(r) || t.rows >= manyRecords
+	mayBeRecord := !r.hasTotalWording() || t.hasOwnID(r)
+	return !mayBeRecord || t.hasGap(r) || t.rows >= manyRecords
 }
 
 // IsSubtotal is [Table.IsTotal] for a row that others follow. Each record with such a label could have the sum so far

@@ -35,6 +35,7 @@ func TestLastRow(t *testing.T) {
 		"a;$1,000.00\nb;-$250\nTotal;$750.00":     {true, true},
 		"a;1\nb;2\nc;3\nd;4\ne;5\nTotal sales;15": {true, true},
 		"2027;a;1;1\n2027;b;2;1\n2027;Total;3;2":  {true, true},
+		"1;a;x;4\n2;b;y;5\n99999;Gesamt;;9":       {true, true},
 		"1;a\n2;b\n3;Total":                       {true, true},
 		"a;1\nb;2\nSumme netto (EUR):;3":          {true, true},
 
