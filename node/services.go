@@ -161,9 +161,6 @@ func (n *Node) newOutcomes() *outcomes.Ledger {
 		AdmitResults: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.SafeDefaults, "the result")
 		},
-		AdmitMails: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.MailOutcomes, "the record")
-		},
 		AdmitMailGroups: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.SafeDefaults, "the record")
 		},

@@ -165,9 +165,8 @@ type Call struct {
 	effects atomic.Pointer[effects] // nil unless this call or a calling one watches them
 	outages outages                 // only of a root call
 
-	writes      atomic.Pointer[deviceWrites]   // only of a root call; nil before its first write
-	unsandboxed atomic.Bool                    // see [Call.Sandboxed]
-	tracker     atomic.Pointer[func() Tracker] // only of a root call; nil until it is needed
+	writes  atomic.Pointer[deviceWrites]   // only of a root call; nil before its first write
+	tracker atomic.Pointer[func() Tracker] // only of a root call; nil until it is needed
 }
 
 // Root returns the call that began the tree of calls; it is the same one for all of them.
@@ -235,10 +234,6 @@ func (c *Call) Version() string {
 	}
 	return ""
 }
-
-// Sandboxed reports whether only TypeScript has run in the tree of calls so far. Other code can use files and
-// sockets without the node.
-func (c *Call) Sandboxed() bool { return !c.rootOrSelf().unsandboxed.Load() }
 
 // BeginOperation notes that an operation of a connection begins within the call, and returns
 // its span in the exchange.

@@ -145,9 +145,6 @@ func (i *Invoker) run(ctx context.Context, c *Call) ([]byte, *Error) {
 	if !ok {
 		return nil, Errorf(http.StatusNotFound, CodeNotFound, "service %q not found", c.Service)
 	}
-	if e.module.Engine() != "typescript" {
-		c.rootOrSelf().unsandboxed.Store(true)
-	}
 	start := time.Now()
 	c.span = c.Exchange.BeginService(c.span, start, c.Service, e.module.Hash())
 	n := e.inFlight.Add(1)

@@ -104,6 +104,9 @@ type Delivery struct {
 	// Redelivered reports that the source knows of an earlier delivery: the message was dead
 	// and has been put back, or a node left it unsettled.
 	Redelivered bool
+	// QueueEntry identifies a message in a queue of the ODB. It is the same in each delivery, and differs for another
+	// message with the same ID. Other sources leave it empty.
+	QueueEntry string
 
 	// Fault says why no service can ever take the message, such as a body above the
 	// channel's max_body: it is dead at once. Nil: nothing is wrong with it.

@@ -151,6 +151,9 @@ func TestMailProvider(t *testing.T) {
 	s.sub("service", unconfirmedServiceMail)
 	s.sub("kinds of work", unconfirmedMailOfEachKind)
 	s.sub("changed text", settledMailWithOtherText)
+	s.sub("confirmed text", confirmedMailWithOtherText)
+	s.sub("caught error", mailRepeatedByService)
+	s.sub("deliberate repeats", deliberateMailRepeats)
 	s.sub("omitted mail", mailAfterOmittedOne)
 	s.sub("notifier", incompleteNotification)
 	s.sub("invoices", func(s *site) { slowInvoices(s, 8, 500_000) })
@@ -380,11 +383,59 @@ export const run = service({ name: "%s.run", handle: (ctx) => {
 func settledMailWithOtherText(s *site) {
 	p := s.useProvider(mailtest.SMTPOptions{}, "")
 	p.plan(p.after, "b", mailtest.ErrHangUp)
-	p.plan(p.before, "c", mailtest.ErrHangUp)
-	s.deployMailer("timed", `for (const to of ["a", "b", "b", "c"]) mail(to);`)
+	s.deployMailer("timed", `for (const to of ["b", "b", "c"]) mail(to);`)
 	s.decide(s.unknownMails("[b: Notice]")["b"], true)
-	s.resolve(s.unknownMails("[c: Notice]")["c"], false)
-	s.equal("mails", p.mailed(), "[a b b c]")
+	s.equal("mails before the answer", p.mailed(), "[b]")
+	s.resolve(s.unknownMails("[b: Notice]")["b"], true)
+	s.equal("mails", p.mailed(), "[b b c]")
+}
+
+// Each attempt mails another code, and the recipient needs the last one.
+func confirmedMailWithOtherText(s *site) {
+	p := s.useProvider(mailtest.SMTPOptions{}, "")
+	s.deployMailer("code", `mail("a"); if (ctx.message!.attempt === 1) throw new Error("not stored"); mail("unknown");`)
+	if got := p.mailed(); len(got) < 2 {
+		s.t.Errorf("got the mails %v; want one from each attempt", got)
+	}
+}
+
+func mailRepeatedByService(s *site) {
+	p := s.useProvider(mailtest.SMTPOptions{}, "")
+	p.plan(p.after, "a", mailtest.ErrHangUp)
+	s.deployMailer("loop", `const send = () => ctx.conn.mail("smtp").send({ to: ["a@example.org"], subject: "Notice" });
+  try { send(); } catch { send(); }`)
+	unknown := s.unknownMails("[a: Notice]")["a"]
+	skipped := kittest.JSON(s.t, s.resendOne(client.Resend{Query: &client.MessageQuery{Channel: s.name, Unresolved: true}}))
+	if !strings.Contains(skipped, unknown.Key) || strings.Contains(skipped, "device") {
+		s.t.Errorf("the resend by filter returned %s; want it to name the mail %s", skipped, unknown.Key)
+	}
+	s.resolve(unknown, true)
+	s.equal("mails", p.mailed(), "[a]")
+}
+
+// The records of a succeeded message's mails prevent neither its resend nor a new message with its ID.
+func deliberateMailRepeats(s *site) {
+	p := s.useProvider(mailtest.SMTPOptions{}, "")
+	s.name = "again"
+	s.Deploy("again", `import { service } from "@signalbox/sdk";
+export const publish = service({ name: "again.publish", handle: (ctx) => { ctx.publish("again", {}, { id: "same" }); } });
+export const run = service({ name: "again.run", handle: (ctx) => ctx.conn.mail("smtp").send({ to: ["a@example.org"], subject: "Notice" }) });`)
+	s.Apply(`{kind: channel, name: again, spec: {transport: topic, topic: {name: again, deduplicate: 0s}, service: again.run, messages: {content: all}}}`)
+	for _, want := range []string{"[a]", "[a a]"} {
+		_, err := s.API.Invoke(s.t.Context(), "again.publish", []byte("{}"), "")
+		s.must(err)
+		s.becomes("mails", want, func() (any, error) { return p.mailed(), nil })
+	}
+	var last string
+	s.becomes("a message has succeeded", "true", func() (any, error) {
+		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Channel: s.name})
+		for _, m := range page.Items {
+			last = m.ID
+		}
+		return last != "", err
+	})
+	s.resend(last, "")
+	s.equal("mails", p.mailed(), "[a a a]")
 }
 
 // The service stores its progress, so the resend's first mail may or may not be the settled one.
@@ -481,16 +532,54 @@ func TestHundredInvoicesOverSlowLink(t *testing.T) {
 	slowInvoices(newSite(t), 100, 64_000)
 }
 
+// The queue removes successful messages in groups, so it delivers the latest ones again.
+func TestKillAfterConfirmedMails(t *testing.T) {
+	t.Parallel()
+	testkit.Needs(t, testkit.Chaos)
+	testkit.NoRerun(t)
+	binary, dir := kittest.Binary(t), testkit.DataDir(t)
+	process, s := upSite(t, binary, dir)
+	p, posted, killed := s.useProvider(mailtest.SMTPOptions{}, ""), make(chan struct{}), make(chan struct{})
+	p.planFunc(p.after, "c01", func() error {
+		backoff.SleepOr(t.Context(), time.Hour, posted)
+		return nil
+	})
+	p.planFunc(p.after, "c15", func() error {
+		process.Kill()
+		close(killed)
+		return nil
+	})
+	s.name = "queued"
+	s.Deploy("queued", `import { service } from "@signalbox/sdk";
+export const publish = service({ name: "queued.publish", handle: (ctx, body) => { ctx.publish("queued", body); } });
+export const run = service({ name: "queued.run", handle: (ctx, { to }: any) => ctx.conn.mail("smtp").send({ to: [to + "@example.org"], subject: "Notice" }) });`)
+	s.Apply(`{kind: channel, name: queued, spec: {transport: topic, topic: {name: queued}, service: queued.run, max_in_flight: 1}}`)
+	var names []string
+	for i := range 20 {
+		names = append(names, fmt.Sprintf("c%02d", i+1))
+		_, err := s.API.Invoke(t.Context(), "queued.publish", fmt.Appendf(nil, `{"to": %q}`, names[i]), "")
+		s.must(err)
+	}
+	close(posted)
+	<-killed
+
+	_, s = upSite(t, binary, dir)
+	testkit.Eventually(t, "the last mail has arrived", func() bool { return slices.Contains(p.mailed(), "c20") })
+	s.equal("mails", p.mailed(), names)
+}
+
+func upSite(t *testing.T, binary, dir string) (*nodetest.Process, *site) {
+	t.Helper()
+	p := nodetest.Up(t, binary, dir)
+	return p, siteOf(t, &nodetest.Node{T: t, API: p.API, Info: node.Info{Dir: dir, Control: p.Control, CA: p.CA, Token: p.Token}})
+}
+
 func TestKillAfterTheFinalDot(t *testing.T) {
 	t.Parallel()
 	testkit.Needs(t, testkit.Chaos)
 	testkit.NoRerun(t)
 	binary, dir := kittest.Binary(t), testkit.DataDir(t)
-	up := func() (*nodetest.Process, *site) {
-		p := nodetest.Up(t, binary, dir)
-		return p, siteOf(t, &nodetest.Node{T: t, API: p.API, Info: node.Info{Dir: dir, Control: p.Control, CA: p.CA, Token: p.Token}})
-	}
-	process, s := up()
+	process, s := upSite(t, binary, dir)
 	p, killed := s.useProvider(mailtest.SMTPOptions{}, ""), make(chan struct{})
 	p.planFunc(p.after, "b", func() error {
 		process.Kill()
@@ -501,7 +590,7 @@ func TestKillAfterTheFinalDot(t *testing.T) {
 	s.drop("a.csv", invoices("", "a", "b", "c"))
 	<-killed
 
-	_, s = up()
+	_, s = upSite(t, binary, dir)
 	s.name = "killed"
 	s.done(2, 0, 1)
 	s.resolve(s.unknownMails("[b: Invoice 2]")["b"], true)

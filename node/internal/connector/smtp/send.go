@@ -47,10 +47,13 @@ func send(ctx context.Context, l *link, c *service.Call, a *sendArgs) (sent, err
 	if m.unconfirmed || m.accepted > 0 {
 		c.NoteEffect()
 	}
-	if err != nil {
-		return sent{}, m.failure(ctx, l.host.Name(), err)
+	if err == nil {
+		return m.sent, nil
 	}
-	return m.sent, nil
+	if m.record != nil {
+		m.record.Fail()
+	}
+	return sent{}, m.failure(ctx, l.host.Name(), err)
 }
 
 func (l *link) describe(a *sendArgs, m *submission) mailoutcome.Mail {

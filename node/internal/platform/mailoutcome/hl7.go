@@ -20,6 +20,6 @@ type HL7Tracker interface {
 // UnknownHL7 is [Unknown] for an HL7 message.
 func UnknownHL7(connection string) *service.Error {
 	e := Unknown(connection)
-	e.Message = connection + ": the receiver did not acknowledge the message, so it may have it; check there, then settle or release the unknown outcome"
+	e.Message = connection + ": " + unacknowledged + "; check there, then settle or release the unknown outcome"
 	return e
 }

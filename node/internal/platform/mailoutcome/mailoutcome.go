@@ -5,6 +5,7 @@ package mailoutcome
 import (
 	"context"
 	"net/http"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/service"
@@ -33,6 +34,9 @@ type Record interface {
 	Has(recipient string) bool
 	// Begin must precede the final dot, which must not be sent after an error.
 	Begin(ctx context.Context, t Transaction) (end func(service.WriteOutcome), err error)
+	// Fail reports that the service gets an error. If its call then sends an identical mail, that continues this
+	// record. The caller must not use the record afterwards.
+	Fail()
 }
 
 // Transaction is the submission of a mail to some of its recipients.
@@ -41,10 +45,24 @@ type Transaction struct {
 	Wait       time.Duration // the longest time until its outcome is reported
 }
 
+// The reasons in the errors of unknown outcomes. Stored messages have only this text, so it must not change.
+const (
+	unconfirmed    = "the server did not confirm the mail, so it may have been sent"
+	unacknowledged = "the receiver did not acknowledge the message, so it may have it"
+
+	// MayRepeat is the reason of a mail that resembles a settled one.
+	MayRepeat = "the mail was held back, because it may be the settled one with other content; settle it if it is the same mail, and release it to send it"
+)
+
+// IsUnknown reports whether the text of an error is that of a mail or HL7 message with an unknown outcome.
+func IsUnknown(text string) bool {
+	return strings.Contains(text, unconfirmed) || strings.Contains(text, unacknowledged) || strings.Contains(text, MayRepeat)
+}
+
 // Unknown returns the error of a mail whose unknown outcome is recorded. Its status forbids a retry.
 func Unknown(connection string) *service.Error {
 	e := service.Errorf(http.StatusFailedDependency, service.CodeOutgoing,
-		"%s: the server did not confirm the mail, so it may have been sent; check whether it has arrived, then settle or release the unknown outcome", connection)
+		"%s: %s; check whether it has arrived, then settle or release the unknown outcome", connection, unconfirmed)
 	e.Details = map[string]any{"connection": connection, "sent": true, "outcome": "unknown"}
 	return e
 }

@@ -17,6 +17,7 @@ const maxFreeAttempts = 1000
 type Run struct {
 	Redelivered bool        // the source knows of an earlier delivery
 	Repeat      bool        // an operator resends a message that has already succeeded
+	QueueEntry  string      // see connector.Delivery
 	Stopping    func() bool // asks the service to stop at its next checkpoint; can be nil
 
 	Resend *Resend // nil unless an operator resends the message

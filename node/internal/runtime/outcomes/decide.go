@@ -211,7 +211,7 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string, p 
 			if !ref.matches(m) || slices.Contains(ids, m.ID) {
 				return
 			}
-			other, err := d.ledger.unknownWrite(ctx, m)
+			other, err := d.ledger.unknownOf(ctx, m, isWrite)
 			if other != "" {
 				err = notice(base.NewCause(base.CauseWaitsForOther, "message", m.ID, "key", other), "message %s also waits for %s", m.ID, other)
 			}

@@ -43,7 +43,7 @@ func (t *Tracker) RecordHL7(ctx context.Context, c *service.Call, connection str
 
 // requireDecidedOriginal fails a correction while the receiver may have the original, whose record has another ID.
 func (t *Tracker) requireDecidedOriginal(ctx context.Context, connection string) error {
-	if !t.isCorrection() || !t.ledger.recordsMails.Load() {
+	if !t.isCorrection() {
 		return nil
 	}
 	isOriginal := func(m messageRef) bool { return m.Identity == t.message.Identity || m.CID == t.message.CID }

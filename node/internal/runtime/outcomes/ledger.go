@@ -25,7 +25,7 @@ type Store interface {
 	RenewOnce(ctx context.Context, o odb.Once, ttl time.Duration) error
 }
 
-// Config holds the dependencies of a [Ledger]. All except Secrets, AdmitMails and AdmitMailGroups are required.
+// Config holds the dependencies of a [Ledger]. All except Secrets and AdmitMailGroups are required.
 type Config struct {
 	Node  string
 	Dir   string // holds records that the ODB does not have yet; created on demand
@@ -39,7 +39,6 @@ type Config struct {
 	AdmitResults    func(context.Context) error          // likewise for encrypted results of ctx.once
 	ContentRule     func(channel string) api.ContentRule // also for a job, or for "" if there is neither
 
-	AdmitMails      func(context.Context) error // the error is Invalid while a member cannot read the records of mails; nil: they get none
 	AdmitMailGroups func(context.Context) error // likewise for keys that start with [Tracker.mailGroup]
 
 	CheckToolResult func(service string, result []byte) error // says how a result violates the output type; nil accepts all
@@ -54,15 +53,12 @@ type Ledger struct {
 	changes    groupCommit
 	snapshot   atomic.Pointer[odb.Snapshot]
 	hasDevices atomic.Bool
-	hasSMTP    atomic.Bool
 	admitted   atomic.Bool
 	encrypts   atomic.Bool // every member can read encrypted records
 	bypassODB  atomic.Bool // a request has failed, so calls do not wait for the ODB until Run reaches it
 	active     sync.Map    // the keys and origins of the device writes of running calls
 
-	recordsMails atomic.Bool // every member can read the records of mails
-	groupsMails  atomic.Bool // every member finds them by their message
-
+	groupsMails     atomic.Bool // every member finds the records of mails by their message
 	encryptsResults atomic.Bool // every member can read encrypted results
 }
 
@@ -77,13 +73,11 @@ func New(cfg Config) *Ledger {
 // Apply follows the configuration.
 func (l *Ledger) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	l.snapshot.Store(snap)
-	found, smtp := false, false
+	found := false
 	for _, d := range odb.Each[*odb.OutgoingSpec](snap) {
 		found = found || isDeviceType(d.S)
-		smtp = smtp || d.S.Type == "smtp"
 	}
 	l.hasDevices.Store(found)
-	l.hasSMTP.Store(smtp)
 	return nil
 }
 
@@ -99,7 +93,6 @@ func (l *Ledger) Run(ctx context.Context) error {
 		}
 		_, _ = l.admitEncryption(ctx)                                 // the outbox needs the result when the ODB is unavailable
 		_, _ = admitOnce(ctx, &l.encryptsResults, l.cfg.AdmitResults) // likewise
-		_ = l.admitMails(ctx)                                         // likewise
 		_ = l.admitMailGroups(ctx)                                    // likewise
 		l.outbox.flush(func(c odb.OnceChange) error { return l.change(ctx, c) })
 		backoff.Sleep(ctx, time.Second)
@@ -185,19 +178,23 @@ func (l *Ledger) put(ctx context.Context, c odb.OnceChange, isNew bool) bool {
 	return true
 }
 
-const pageSize = 50 // a record can have 1 MiB
+const (
+	pageSize      = 50 // a record can have 1 MiB
+	firstPageSize = 2  // most prefixes have no records, and the page then holds those of others
+)
 
 // scan visits the ODB's records that follow after and have a prefix, until visit returns false.
 func (l *Ledger) scan(ctx context.Context, prefix, after string, visit func(odb.Once) bool) error {
-	for after = max(prefix, after); ; {
-		page, err := l.cfg.Store.ListOnces(ctx, odb.OnceQuery{After: after, Limit: pageSize})
+	after = max(prefix, after)
+	for limit := firstPageSize; ; limit = pageSize {
+		page, err := l.cfg.Store.ListOnces(ctx, odb.OnceQuery{After: after, Limit: limit})
 		for _, o := range page {
 			after = o.Key
 			if !strings.HasPrefix(o.Key, prefix) || !visit(o) {
 				return err
 			}
 		}
-		if err != nil || len(page) < pageSize {
+		if err != nil || len(page) < limit {
 			return err
 		}
 	}

@@ -51,8 +51,8 @@ func (l *Ledger) List(ctx context.Context, q outcomeswire.ListOnceInput, p conte
 	return out, err
 }
 
-// unknownWrite returns the key of a device write of the message whose outcome is unknown, or "".
-func (l *Ledger) unknownWrite(ctx context.Context, m api.Message) (string, error) {
+// unknownOf returns the key of an unknown outcome of the message that isKind accepts, or "".
+func (l *Ledger) unknownOf(ctx context.Context, m api.Message, isKind func(key string) bool) (string, error) {
 	all, err := l.lost(ctx)
 	cids := correlationIDs(m)
 	for _, o := range all {
@@ -61,7 +61,7 @@ func (l *Ledger) unknownWrite(ctx context.Context, m api.Message) (string, error
 			r := l.describe(o)
 			refs = []messageRef{{CID: r.CID, Service: r.Service}}
 		}
-		if isWrite(o.Key) && slices.ContainsFunc(refs, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) }) {
+		if isKind(o.Key) && slices.ContainsFunc(refs, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) }) {
 			return o.Key, nil
 		}
 	}

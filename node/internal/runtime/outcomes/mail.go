@@ -31,6 +31,8 @@ type mailProgress struct {
 	Settled bool       `json:"settled,omitempty"` // only an operator has confirmed it
 	Asked   bool       `json:"asked,omitempty"`   // see [mailRecord.askAgain]
 
+	Succeeded string `json:"succeeded,omitempty"` // the queue entry whose call has succeeded; see [Tracker.endMails]
+
 	Run     string    `json:"run,omitempty"` // see [MailRun]
 	Started time.Time `json:"started,omitzero"`
 }
@@ -63,27 +65,70 @@ type mailRecord struct {
 	mail     mailoutcome.Mail
 	run      *MailRun   // nil for the mail of a service
 	origin   mailOrigin // of a service's mail
+	blocked  error      // why the call must not send it
 }
 
 // RecordMail implements [mailoutcome.Tracker].
 func (t *Tracker) RecordMail(ctx context.Context, c *service.Call, m mailoutcome.Mail) (mailoutcome.Record, error) {
-	r := &mailRecord{tracker: t, service: c.Service, mail: m, run: t.runOfMail(m.MessageID)}
+	run := t.runOfMail(m.MessageID)
 	hasOwnRecord := t.message.Run != "" || t.InOnce()
-	if r.run == nil && hasOwnRecord {
+	if run == nil && hasOwnRecord {
 		return nil, nil
 	}
-	r.Key = t.mailKey(r)
-	earlier, admitted, err := t.readMail(ctx, r.Key, r.run)
-	if err != nil || !admitted {
+	var r *mailRecord
+	if run == nil {
+		r = t.takeFailedMail(m)
+	}
+	if r == nil {
+		r = &mailRecord{tracker: t, service: c.Service, mail: m, run: run}
+		r.blocked = r.load(ctx)
+	}
+	if err := r.blocked; err != nil {
+		r.Fail()
 		return nil, err
+	}
+	r.mail = m // it can use another connection
+	return r, nil
+}
+
+// takeFailedMail returns the record of an identical mail that has failed in this call, or nil.
+func (t *Tracker) takeFailedMail(m mailoutcome.Mail) (r *mailRecord) {
+	content := m.Digest()
+	t.update(func() {
+		r = t.mails.failed[content]
+		delete(t.mails.failed, content)
+	})
+	return r
+}
+
+// Fail implements [mailoutcome.Record].
+func (r *mailRecord) Fail() {
+	if r.run != nil { // its Message-ID leads to the same record
+		return
+	}
+	t, content := r.tracker, r.mail.Digest()
+	t.update(func() {
+		if other := t.mails.failed[content]; other == nil || other.blocked == nil {
+			t.mails.failed[content] = r
+		}
+	})
+}
+
+// load sets the key, and reads what earlier attempts have stored. It fails if the mail must not be sent.
+func (r *mailRecord) load(ctx context.Context) error {
+	t := r.tracker
+	r.Key = t.mailKey(r)
+	earlier, err := t.readMail(ctx, r.Key, r.run)
+	if err != nil {
+		return err
 	}
 	if err := t.requireNoInterruptedCorrection(ctx); err != nil {
-		return nil, err
+		return err
 	}
-	if r.run == nil && earlier.State == "" && t.ledger.groupsMails.Load() {
-		r.origin = t.originOf(c, m)
+	if r.run == nil && earlier.State == "" && t.usesMailGroup() {
+		r.origin = t.originOf(r.mail)
 		if earlier, err = t.findServiceMail(ctx, r); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	switch {
@@ -91,10 +136,10 @@ func (t *Tracker) RecordMail(ctx context.Context, c *service.Call, m mailoutcome
 		r.Key = mailPrefix + digest(odb.NewID())
 		earlier = odb.Once{}
 	case earlier.State == odb.OnceBegun, earlier.State == odb.OnceLost:
-		return nil, t.awaitMail(ctx, earlier)
+		return t.awaitMail(ctx, earlier)
 	case r.run == nil && earlier.State == "":
 		if err := t.requireNoChangedMail(ctx, r); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	r.Holder, r.State, r.details = earlier.Holder, earlier.State, mailDetailsOf(earlier)
@@ -104,7 +149,7 @@ func (t *Tracker) RecordMail(ctx context.Context, c *service.Call, m mailoutcome
 	if r.run == nil {
 		t.update(func() { t.mails.ofServices = append(t.mails.ofServices, r.Key) })
 	}
-	return r, nil
+	return nil
 }
 
 // mailKey identifies a service's mail by its content, because a retry may omit the mails that preceded it.
@@ -121,18 +166,14 @@ func (t *Tracker) mailKey(r *mailRecord) string {
 	return mailPrefix + digest(content, strconv.Itoa(equal))
 }
 
-// readMail returns the record of a mail. Without the ODB, only a first attempt continues. admitted is false
-// while a member cannot read such records.
-func (t *Tracker) readMail(ctx context.Context, key string, run *MailRun) (o odb.Once, admitted bool, err error) {
+// readMail returns the record of a mail. Without the ODB, only a first attempt continues.
+func (t *Tracker) readMail(ctx context.Context, key string, run *MailRun) (o odb.Once, err error) {
 	l := t.ledger
 	repeats := t.isRetry() || run != nil && run.Resumed
 	if l.bypassODB.Load() && !repeats {
-		return l.lookUp(ctx, key), l.recordsMails.Load(), nil
+		return t.dropSucceeded(ctx, l.lookUp(ctx, key)), nil
 	}
 	err = l.briefly(ctx, func(ctx context.Context) error {
-		if err := l.admitMails(ctx); err != nil {
-			return err
-		}
 		if err := l.admitMailGroups(ctx); err != nil {
 			return err
 		}
@@ -140,21 +181,13 @@ func (t *Tracker) readMail(ctx context.Context, key string, run *MailRun) (o odb
 		o, err = l.read(ctx, key)
 		return err
 	})
-	if err != nil && repeats && odb.KindOf(err) != odb.Invalid {
-		return o, false, errMailUnchecked(err)
+	if err != nil && repeats {
+		return o, errMailUnchecked(err)
 	}
-	return o, l.recordsMails.Load(), nil
-}
-
-func (l *Ledger) admitMails(ctx context.Context) error {
-	if l.recordsMails.Load() || l.cfg.AdmitMails == nil {
-		return nil
+	if err != nil {
+		o, _ = l.outbox.get(key)
 	}
-	err := l.cfg.AdmitMails(ctx)
-	if err == nil {
-		l.recordsMails.Store(true)
-	}
-	return err
+	return t.dropSucceeded(ctx, o), nil
 }
 
 func (l *Ledger) admitMailGroups(ctx context.Context) error {
@@ -212,7 +245,8 @@ func (r *mailRecord) Begin(ctx context.Context, to mailoutcome.Transaction) (fun
 	t.markCorrection(ctx, r.Key)
 	r.Holder = holder(t.ledger.cfg.Node, odb.NewID(), r.service, t.root.CID)
 	if !r.store(ctx, odb.OnceBegun, to.Wait+writeTime, previous) {
-		return nil, errMailChanged()
+		r.blocked = errMailChanged()
+		return nil, r.blocked
 	}
 	return func(o service.WriteOutcome) { r.finish(ctx, o) }, nil
 }
@@ -221,7 +255,7 @@ func (r *mailRecord) Begin(ctx context.Context, to mailoutcome.Transaction) (fun
 func (r *mailRecord) describe(to mailoutcome.Transaction) {
 	t, d := r.tracker, &r.details
 	d.At, d.Connection = t.ledger.cfg.Now(), r.mail.Connection
-	d.Mail.HL7, d.Mail.Origin = r.mail.HL7, r.origin
+	d.Mail.HL7, d.Mail.Origin, d.Mail.Succeeded = r.mail.HL7, r.origin, ""
 	d.addMessage(t.mailMessage())
 	for _, recipient := range to.Recipients {
 		d.Mail.Sending = append(d.Mail.Sending, recipientDigest(r.Key, recipient))
@@ -258,6 +292,7 @@ func (r *mailRecord) finish(ctx context.Context, o service.WriteOutcome) {
 		t.ledger.cfg.Log.WarnContext(ctx, "mail outcome is unknown", "key", r.Key, "connection", r.mail.Connection, "cid", t.root.CID)
 		t.update(func() { t.mails.unknown[r.Key] = true })
 		r.store(ctx, odb.OnceLost, forever, "")
+		r.blocked = mailoutcome.Unknown(r.mail.Connection)
 		return
 	}
 	r.details.resolve(o == service.WriteExecuted)
@@ -280,17 +315,5 @@ func (t *Tracker) announceMail(ctx context.Context) (err error) {
 func (t *Tracker) reportUnknownMails(ctx context.Context) {
 	if run := resumable.Of(ctx, t.root); run != nil && run.Resend != nil && len(t.mails.unknown) > 0 {
 		run.Resend.Unconfirmed.Store(true)
-	}
-}
-
-// endMails deletes the confirmed mails of a service that has succeeded, so that a deliberate resend sends them again.
-func (t *Tracker) endMails(ctx context.Context, failed bool) {
-	if failed {
-		return
-	}
-	for _, key := range t.mails.ofServices {
-		if o := t.ledger.lookUp(ctx, key); o.State == odb.OnceDone {
-			t.ledger.put(ctx, deletion(o), false)
-		}
 	}
 }

@@ -29,15 +29,15 @@ func (r RejectedRecord) ref() messageRef {
 
 // trackedMails is what a tree of calls knows about its mails.
 type trackedMails struct {
-	run           *MailRun
-	equal         map[string]int  // counts the mails of services by their content, and by their envelope
-	unknown       map[string]bool // the keys whose outcome the call has left or found unknown
-	ofServices    []string        // keys
-	input, edited string          // see [Tracker.inputDigests]
-	hl7           string          // see [Tracker.ExpectHL7]
-	hl7Targets    []string        // the services that have started an HL7 target
-	corrected     int             // counts the mails that a correction has started
-	ownMark       *odb.Once       // set if the call has created the mark of its correction
+	run        *MailRun
+	equal      map[string]int         // counts the mails of services by their content, and by their envelope
+	unknown    map[string]bool        // the keys whose outcome the call has left or found unknown
+	ofServices []string               // keys
+	failed     map[string]*mailRecord // of services, by the digest of their content
+	hl7        string                 // see [Tracker.ExpectHL7]
+	hl7Targets []string               // the services that have started an HL7 target
+	corrected  int                    // counts the mails that a correction has started
+	ownMark    *odb.Once              // set if the call has created the mark of its correction
 }
 
 // hasForgotten reports whether a complete mail belongs to an earlier run with the same ID, whose progress has
@@ -74,7 +74,7 @@ func (t *Tracker) Mailed(ctx context.Context, messageID string) (bool, error) {
 	if t == nil {
 		return false, nil
 	}
-	o, _, err := t.readMail(ctx, integrationMailKey(messageID), t.runOfMail(messageID))
+	o, err := t.readMail(ctx, integrationMailKey(messageID), t.runOfMail(messageID))
 	if err != nil {
 		return false, err
 	}
@@ -86,7 +86,7 @@ func (t *Tracker) Mailed(ctx context.Context, messageID string) (bool, error) {
 
 // HasUnknownMail reports whether a mail of a service on a connection has an unknown outcome.
 func (t *Tracker) HasUnknownMail(ctx context.Context, serviceName, connection string) (found bool, err error) {
-	if t == nil || !t.ledger.recordsMails.Load() {
+	if t == nil {
 		return false, nil
 	}
 	_, err = t.ledger.eachUnknown(ctx, func(sender string, o odb.Once, d *details) {

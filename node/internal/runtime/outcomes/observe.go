@@ -15,7 +15,7 @@ import (
 // Observe notes the result of an operation on stored state or a connection. An attempt that has seen the
 // same results as an earlier one is at the same place in its service.
 func (t *Tracker) Observe(op string, args []byte, result any) {
-	if t == nil || !t.ledger.hasDevices.Load() && !t.ledger.hasSMTP.Load() {
+	if t == nil || !t.ledger.hasDevices.Load() {
 		return
 	}
 	if op == "modbus.write" || op == "opcua.write" || op == "sql.begin" {

@@ -14,6 +14,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/internal/platform/mailoutcome"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -197,7 +198,7 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 	case d.Mail != nil && d.Mail.HL7:
 		r.Kind = "hl7"
 	case d.Mail != nil && d.Mail.Asked:
-		r.Kind, r.Warning, r.Cause = "mail", mayRepeatWarning, base.NewCause(base.CauseMailMayRepeat)
+		r.Kind, r.Warning, r.Cause = "mail", mailoutcome.MayRepeat, base.NewCause(base.CauseMailMayRepeat)
 	case isMail(o.Key):
 		r.Kind = "mail"
 	case d.Shared:

@@ -13,19 +13,18 @@ import (
 	"signalbox.internal/odb"
 )
 
-// mailOrigin identifies a service's mail without its text. Its strings are digests.
+// mailOrigin shows which mails of a service resemble each other. It never proves that two are the same. Its strings
+// are digests.
 type mailOrigin struct {
 	Envelope string `json:"envelope"` // the connection, the recipients, and an operator's correction of the input
 	Position int    `json:"position"` // among the call's mails with that envelope
 	Subject  string `json:"subject"`
-	State    string `json:"state"` // the code, the input, and the results that the call had read
 }
 
 // earlierMails holds the mails of earlier attempts that no mail of this call has matched.
 type earlierMails struct {
 	mu        sync.Mutex
 	unmatched map[string]odb.Once // by key; nil until they are read
-	byOrigin  []string            // the keys that a mail with other content has matched
 }
 
 // mailGroup starts the keys of the mails that services send for the call's message.
@@ -33,43 +32,33 @@ func (t *Tracker) mailGroup() string {
 	return mailPrefix + digest(t.message.Identity, strings.Join(t.batch(), " "))
 }
 
+// usesMailGroup reports whether new records get keys in the message's group. A node that has started without the ODB
+// does not know whether every member can find them, unless it has stored such a key itself.
+func (t *Tracker) usesMailGroup() bool {
+	return t.ledger.groupsMails.Load() || len(t.ledger.outbox.withPrefix(t.mailGroup())) > 0
+}
+
 // originOf must be called once for each mail.
-func (t *Tracker) originOf(c *service.Call, m mailoutcome.Mail) mailOrigin {
-	input, edited := t.inputDigests()
+func (t *Tracker) originOf(m mailoutcome.Mail) mailOrigin {
+	edited := ""
+	if t.isCorrection() {
+		edited = digest(string(t.root.Exchange.Correction.Edited))
+	}
 	o := mailOrigin{
 		Envelope: digest(t.message.Identity, m.Connection, strings.Join(slices.Sorted(slices.Values(m.Recipients)), " "), edited),
 		Subject:  digest(t.message.Identity, m.Subject),
 	}
-	observed := ""
 	t.update(func() {
-		observed, o.Position = t.journal.state, t.mails.equal[o.Envelope]
+		o.Position = t.mails.equal[o.Envelope]
 		t.mails.equal[o.Envelope]++
 	})
-	if !c.Sandboxed() { // it may have read anything
-		observed = odb.NewID()
-	}
-	o.State = digest(t.root.Version(), c.Version(), input, observed)
 	return o
-}
-
-// inputDigests returns the digests of the call's input, and of an operator's correction if there is one.
-func (t *Tracker) inputDigests() (input, edited string) {
-	t.update(func() {
-		if t.mails.input == "" {
-			t.mails.input = digest(string(t.root.Input))
-			if t.isCorrection() {
-				t.mails.edited = digest(string(t.root.Exchange.Correction.Edited))
-			}
-		}
-		input, edited = t.mails.input, t.mails.edited
-	})
-	return input, edited
 }
 
 // findServiceMail gives r a key in its message's group, and returns the record of the mail that r repeats, if any.
 func (t *Tracker) findServiceMail(ctx context.Context, r *mailRecord) (odb.Once, error) {
 	r.Key = t.mailGroup() + strings.TrimPrefix(r.Key, mailPrefix)
-	earlier, _, err := t.readMail(ctx, r.Key, nil)
+	earlier, err := t.readMail(ctx, r.Key, nil)
 	if err != nil || !t.repeats {
 		return earlier, err
 	}
@@ -81,15 +70,9 @@ func (t *Tracker) findServiceMail(ctx context.Context, r *mailRecord) (odb.Once,
 			return odb.Once{}, err
 		}
 	}
-	if slices.Contains(all.byOrigin, r.Key) { // one record cannot stand for two mails
-		r.Key, earlier = t.mailGroup()+digest(odb.NewID()), odb.Once{}
-	}
 	isCertain := true
 	if earlier.State == "" {
 		earlier, isCertain = r.origin.match(all.unmatched)
-		if mailDetailsOf(earlier).Mail.Origin == r.origin {
-			all.byOrigin = append(all.byOrigin, earlier.Key)
-		}
 	}
 	if earlier.State == "" {
 		return earlier, nil
@@ -117,6 +100,9 @@ func (t *Tracker) readEarlierMails(ctx context.Context) (map[string]odb.Once, er
 		}
 	}
 	maps.Copy(found, l.outbox.withPrefix(group))
+	for key, o := range found {
+		found[key] = t.dropSucceeded(ctx, o)
+	}
 	return found, nil
 }
 
@@ -124,8 +110,8 @@ func errMailUnchecked(err error) error {
 	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "cannot check whether an earlier attempt has sent the mail: %v", err)
 }
 
-// match returns the earlier mail that a mail with other content repeats. The position alone proves nothing, because
-// a retry may omit mails. If an operator must say whether a settled mail is the same, isCertain is false.
+// match returns the unconfirmed or settled mail that a mail with other content may repeat. A confirmed one never
+// matches. If an operator must say whether a settled mail is the same, isCertain is false.
 func (o mailOrigin) match(earlier map[string]odb.Once) (found odb.Once, isCertain bool) {
 	for _, key := range slices.Sorted(maps.Keys(earlier)) {
 		record := earlier[key]
@@ -137,7 +123,7 @@ func (o mailOrigin) match(earlier map[string]odb.Once) (found odb.Once, isCertai
 		hasPosition := m.Origin.Position == o.Position
 		isSimilar := hasPosition || m.Origin.Subject == o.Subject
 		switch {
-		case m.Origin == o, m.Asked && hasPosition:
+		case m.Asked && hasPosition:
 			return record, true
 		case !isSimilar, !isOpen && !m.Settled:
 		case found.State == "", hasPosition:
@@ -161,11 +147,9 @@ func (r *mailRecord) askAgain(ctx context.Context, settled odb.Once) error {
 	}
 	t.update(func() { t.mails.unknown[r.Key] = true })
 	e := mailoutcome.Unknown(r.mail.Connection)
-	e.Message = r.mail.Connection + ": " + mayRepeatWarning
+	e.Message = r.mail.Connection + ": " + mailoutcome.MayRepeat
 	return e
 }
-
-const mayRepeatWarning = "the mail was held back, because it may be the settled one with other content; settle it if it is the same mail, and release it to send it"
 
 // useAnswer ends the effect of an operator's answer to [mailRecord.askAgain]. A later attempt can have another mail at
 // that position.

@@ -2,12 +2,16 @@ package outcomes
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"testing"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/mailoutcome"
+	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/service"
 )
 
@@ -21,30 +25,63 @@ type inbox struct {
 func newInbox(t *testing.T) *inbox {
 	t.Helper()
 	l := newLedger(openODB(t), t.TempDir())
-	l.cfg.AdmitMails = func(context.Context) error { return nil }
-	l.cfg.AdmitMailGroups = l.cfg.AdmitMails
-	l.hasSMTP.Store(true)
+	l.cfg.AdmitMailGroups = func(context.Context) error { return nil }
 	return &inbox{t: t, ledger: l}
 }
 
-// crashAfterMail runs a delivery that reads progress, sends a mail and never ends.
-func (b *inbox) crashAfterMail(progress, text string, isConfirmed bool) {
-	b.t.Helper()
-	const to = "a@example.org"
+// mailCall is one delivery of a message. It has crashed unless end is called.
+type mailCall struct {
+	*inbox
+	call    *service.Call
+	tracker *Tracker
+	entry   string
+}
+
+func (b *inbox) deliver(queueEntry string) mailCall {
 	c := delivery()
 	tracker, _ := b.ledger.Track(c).(*Tracker)
-	tracker.Observe("kv.get", nil, progress)
-	r, err := tracker.RecordMail(b.t.Context(), c, mailoutcome.Mail{Subject: "Notice", Recipients: []string{to}, Digest: func() string { return text }})
+	return mailCall{b, c, tracker, queueEntry}
+}
+
+func (c mailCall) context() context.Context {
+	return resumable.With(c.t.Context(), c.call, &resumable.Run{QueueEntry: c.entry})
+}
+
+// send returns the error of a mail that is held back.
+func (c mailCall) send(text string, outcome service.WriteOutcome) error {
+	const to = "a@example.org"
+	r, err := c.tracker.RecordMail(c.context(), c.call, mailoutcome.Mail{Subject: "Notice", Recipients: []string{to}, Digest: func() string { return text }})
 	if err != nil || r.Has(to) {
-		return
+		return err
 	}
-	end, err := r.Begin(b.t.Context(), mailoutcome.Transaction{Recipients: []string{to}, Wait: time.Minute})
+	end, err := r.Begin(c.context(), mailoutcome.Transaction{Recipients: []string{to}, Wait: time.Minute})
 	if err != nil {
-		b.t.Fatal(err)
+		return err
 	}
-	b.texts = append(b.texts, text)
-	if isConfirmed {
-		end(service.WriteExecuted)
+	if outcome != service.WriteNotExecuted {
+		c.texts = append(c.texts, text)
+	}
+	end(outcome)
+	if outcome != service.WriteExecuted {
+		r.Fail()
+	}
+	return nil
+}
+
+func (c mailCall) mail(text string, outcomes ...service.WriteOutcome) mailCall {
+	for _, o := range outcomes {
+		_ = c.send(text, o) // the service catches the error
+	}
+	return c
+}
+
+func (c mailCall) end(failed bool) { c.tracker.End(c.context(), failed) }
+
+func (b *inbox) settle() {
+	b.t.Helper()
+	lost := listLost(b.t, b.ledger, 1)[0]
+	if _, err := b.ledger.Settle(b.t.Context(), api.OnceDecision{Key: lost.Key, Version: lost.Version}); err != nil {
+		b.t.Fatal(err)
 	}
 }
 
@@ -55,24 +92,92 @@ func (b *inbox) want(texts string) {
 	}
 }
 
-func TestRedeliverySkipsAConfirmedMailWithOtherText(t *testing.T) {
+const (
+	confirmed   = service.WriteExecuted
+	unconfirmed = service.WriteUnknown
+)
+
+func TestRetrySkipsOnlyAnIdenticalMail(t *testing.T) {
 	b := newInbox(t)
-	b.crashAfterMail("none", "10:00", true)
-	b.crashAfterMail("none", "10:01", true)
-	b.want("[10:00]")
-	b.crashAfterMail("first is done", "second", true)
-	b.want("[10:00 second]")
+	for _, code := range []string{"462481", "739376", "462481"} {
+		b.deliver("").mail(code, confirmed).end(true)
+	}
+	b.want("[462481 739376]")
 }
 
-func TestRedeliveryWaitsForAnInterruptedMailWithOtherText(t *testing.T) {
+func TestMailThatResemblesAnUnconfirmedOneIsHeld(t *testing.T) {
 	b := newInbox(t)
-	b.crashAfterMail("none", "10:00", false)
-	b.crashAfterMail("none", "10:01", true)
-	lost := listLost(t, b.ledger, 1)[0]
-	if _, err := b.ledger.Settle(t.Context(), api.OnceDecision{Key: lost.Key, Version: lost.Version}); err != nil {
-		t.Fatal(err)
+	b.deliver("").mail("10:00", unconfirmed)
+	b.deliver("").mail("10:01", confirmed, confirmed)
+	b.settle()
+	b.deliver("").mail("10:02", confirmed, confirmed)
+	if held := listLost(t, b.ledger, 1)[0]; !held.Cause.Is(base.CauseMailMayRepeat) {
+		t.Errorf("got %+v; want a mail that may repeat the settled one", held)
 	}
-	b.crashAfterMail("none", "10:02", true)
+	b.settle()
+	b.deliver("").mail("10:03", confirmed)
 	b.want("[10:00]")
 	listLost(t, b.ledger, 0)
+}
+
+func TestServiceRetriesAFailedMail(t *testing.T) {
+	b := newInbox(t)
+	b.deliver("").mail("a", service.WriteNotExecuted, confirmed).mail("b", unconfirmed, confirmed, confirmed).mail("c", confirmed, confirmed).end(true)
+	b.want("[a b c c]")
+	b.settle()
+	b.deliver("").mail("a", confirmed).mail("b", confirmed).mail("c", confirmed, confirmed).end(false)
+	b.want("[a b c c]")
+}
+
+func TestMailsOfASucceededMessage(t *testing.T) {
+	for name, c := range map[string]struct {
+		first, second, want string
+	}{
+		"redelivery":                   {"1", "1", "[a]"},
+		"new message with the ID":      {"1", "2", "[a a]"},
+		"resend":                       {"1", "", "[a a]"},
+		"source without queue entries": {"", "", "[a a]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newInbox(t)
+			b.deliver(c.first).mail("a", confirmed).end(false)
+			b.deliver(c.second).mail("a", confirmed).end(true)
+			b.want(c.want)
+			b.deliver("").mail("a", confirmed).end(false) // the resend of the failed message
+			b.want(c.want)
+		})
+	}
+}
+
+func TestUnconfirmedMailAfterAStartWithoutTheODB(t *testing.T) {
+	for name, hasReachedODB := range map[string]bool{"first start": false, "restart": true} {
+		t.Run(name, func(t *testing.T) {
+			b := newInbox(t)
+			online, offline := b.ledger.cfg, b.ledger.cfg
+			offline.Admit = func(context.Context) error { return errors.New("no quorum") }
+			offline.AdmitMailGroups = offline.Admit
+			b.ledger = New(offline)
+			b.ledger.groupsMails.Store(hasReachedODB)
+			b.deliver("").mail("a", unconfirmed).end(true)
+			for _, cfg := range []Config{offline, online} {
+				b.ledger = New(cfg)
+				if err := b.deliver("").send("a", confirmed); err == nil || service.AsError(err).Status != http.StatusFailedDependency {
+					t.Errorf("the retry returned %v; want the status 424", err)
+				}
+			}
+			b.want("[a]")
+			listLost(t, b.ledger, 1)
+		})
+	}
+}
+
+func TestStoredErrorsOfMailsAreNoDeviceWrites(t *testing.T) {
+	for _, text := range []string{
+		"smtp: the server did not confirm the mail, so it may have been sent; check whether it has arrived",
+		"lab: the receiver did not acknowledge the message, so it may have it; check there",
+	} {
+		if failedOnWrite(api.Message{Status: http.StatusFailedDependency, Code: service.CodeOutgoing, Error: text}) {
+			t.Errorf("%q counts as a device write", text)
+		}
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/mailoutcome"
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -96,16 +97,21 @@ func unresolvedCIDs(ctx context.Context, log Messages) (map[string]bool, error) 
 	})
 }
 
-// CheckResend returns an error if m waits for a decision about a device write. Otherwise, the warning says
-// what a resend may do a second time. bulk means that a filter has selected m.
+// CheckResend returns an error if m waits for a decision about a device write, or in bulk about a mail. Otherwise,
+// the warning says what a resend may do a second time. bulk means that a filter has selected m.
 func (l *Ledger) CheckResend(ctx context.Context, m api.Message, bulk bool) (warning string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, odbWait)
 	defer cancel()
-	switch key, err := l.unknownWrite(ctx, m); {
+	switch key, err := l.unknownOf(ctx, m, isWrite); {
 	case key != "":
 		return "", fmt.Errorf("the device may have executed its write; check the device, then settle or release the unknown outcome %s", key)
 	case err != nil && m.Status == http.StatusFailedDependency:
 		return "", fmt.Errorf("cannot check whether it has a write with an unknown outcome; try again when the ODB is available: %w", err)
+	}
+	if bulk && mailoutcome.IsUnknown(m.Error) {
+		if key, _ := l.unknownOf(ctx, m, isMail); key != "" { // after an error, the call itself holds the mail back
+			return "", fmt.Errorf("its mail or HL7 message may have been sent; check whether it has arrived, then settle or release the unknown outcome %s", key)
+		}
 	}
 	if failedOnWrite(m) && !l.hasWrites(ctx, m) {
 		if bulk {
@@ -120,7 +126,8 @@ const unrecordedWarning = "it failed after an unconfirmed device write that has 
 
 // failedOnWrite reports whether a message, of any release, failed after an unconfirmed device write.
 func failedOnWrite(m api.Message) bool {
-	return m.Status == http.StatusFailedDependency && m.Code == service.CodeOutgoing || strings.Contains(m.Error, "may have executed the write")
+	isUnconfirmed := m.Status == http.StatusFailedDependency && m.Code == service.CodeOutgoing
+	return isUnconfirmed && !mailoutcome.IsUnknown(m.Error) || strings.Contains(m.Error, "may have executed the write")
 }
 
 func (l *Ledger) hasWrites(ctx context.Context, m api.Message) bool {

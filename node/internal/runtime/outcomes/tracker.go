@@ -48,7 +48,7 @@ type Tracker struct {
 func (l *Ledger) Track(root *service.Call) service.Tracker {
 	m := messageRef{CID: root.CID, Service: root.Service, Resend: root.Channel != "alert", Run: runOf(root)}
 	t := &Tracker{ledger: l, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, progress: map[string]progress{}, usedIDs: idSet{}}
-	t.mails = trackedMails{equal: map[string]int{}, unknown: map[string]bool{}}
+	t.mails = trackedMails{equal: map[string]int{}, unknown: map[string]bool{}, failed: map[string]*mailRecord{}}
 	if t.resent {
 		m.CID = root.RepeatID
 	}

@@ -14,7 +14,7 @@ func (p *processor) allowResuming(ctx context.Context) {
 	if p.resumable != nil {
 		return
 	}
-	p.resumable = &resumable.Run{Redelivered: p.delivery.Redelivered || p.delivery.Attempt > 1}
+	p.resumable = &resumable.Run{Redelivered: p.delivery.Redelivered || p.delivery.Attempt > 1, QueueEntry: p.delivery.QueueEntry}
 	if p.listens || p.delivery.Irreplaceable {
 		return
 	}

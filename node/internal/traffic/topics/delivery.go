@@ -37,7 +37,8 @@ func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
 	age := t.held.Now().Sub(m.At) // both by the ODB's clock, which the host's may differ from
 	d := &connector.Delivery{
 		Attempt: m.Attempts + 1, Redelivered: m.Attempts > 0, Type: "application/json", Time: time.Now().Add(-age),
-		Revoked: t.revoked.Done(), Lost: t.held.Valid().Done(),
+		QueueEntry: fmt.Sprintf("%d@%d", seq, m.At.UnixMicro()),
+		Revoked:    t.revoked.Done(), Lost: t.held.Valid().Done(),
 		Failed: func(_ context.Context, attempts int) {
 			if attempts > 0 {
 				t.mu.Lock()
