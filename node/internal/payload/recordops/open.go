@@ -40,6 +40,7 @@ type openArgs struct {
 	SkipLast  int          `json:"skipLast"`
 	Footer    string       `json:"footer"`
 	Sample    bool         `json:"sample"` // it may be only the start of a file, so it is not read ahead for its footer
+	Mirror    bool         `json:"mirror"` // the input must not say that it is partial
 
 	Quote         string `json:"quote"`
 	BytePositions bool   `json:"bytePositions"`
@@ -144,6 +145,11 @@ func (s *session) open(ctx context.Context, a openArgs) (any, error) {
 	input := tables{source: source, options: options, skipLast: a.SkipLast, footer: a.Footer}
 	if a.SkipLast > 0 && !a.Sample {
 		if err := input.requireFooters(ctx); err != nil {
+			return nil, readError(err)
+		}
+	}
+	if a.Mirror && len(a.Records) > 0 {
+		if err := input.requireComplete(ctx, a.Records); err != nil {
 			return nil, readError(err)
 		}
 	}

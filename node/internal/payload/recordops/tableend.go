@@ -11,8 +11,8 @@ import (
 	"signalbox.internal/node/internal/payload/records"
 )
 
-// tables is an input whose documents can be read again. Only one with a footer, or with a row that is labeled as a
-// total, needs that.
+// tables is an input whose documents can be read again. Only that of a mirror, or one with a footer or with a row
+// that is labeled as a total, needs that.
 type tables struct {
 	source   records.Source
 	options  records.Options

@@ -150,6 +150,9 @@ func (f *File) list(limits archive.Limits) error {
 	return nil
 }
 
+// Remaining returns the number of documents that have not been opened.
+func (f *File) Remaining() int { return len(f.documents) }
+
 // Skip omits the next documents, without opening them.
 func (f *File) Skip(count int) { f.documents = f.documents[min(count, len(f.documents)):] }
 

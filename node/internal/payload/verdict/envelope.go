@@ -205,7 +205,8 @@ func (v *envelope) addObject(object *ordered.Object, path []string, records stri
 			own.Set(key, value)
 		}
 	}
-	if !isData || v.Mirror || size <= 0 || signsOf(own, noEcho).denied {
+	countsErrors := !isData || v.Mirror || v.Role == Input
+	if countsErrors || size <= 0 || signsOf(own, noEcho).denied {
 		v.objects = append(v.objects, own)
 	}
 	v.addFields(own, path, scope{size: size, doubtful: isData, measures: isData && member(object, moneyNames) != nil})

@@ -1,5 +1,6 @@
 // Package verdict decides whether a partner's response is complete, partial or an error. [Judge] is the only place
-// that does so, for the sources, lookups, downloads and targets of integrations, and for the editor's sample.
+// that does so, for the sources, lookups, downloads and targets of integrations, for the input of a mirror,
+// and for the editor's sample.
 //
 // Partners name the same facts differently, so the package compares names in lowercase and without punctuation.
 // To support another form, add it to the examples in the tests, and extend a list of names or words.
@@ -20,6 +21,7 @@ const (
 	Lookup   Role = "lookup"   // the matches of a key
 	Download Role = "download" // a file
 	Target   Role = "target"   // the result of a write, by HTTP or SOAP
+	Input    Role = "input"    // the file or payload of a mirror, of which only the body counts
 )
 
 // Response is what a partner has returned.
@@ -165,6 +167,8 @@ func Judge(r Response, e Expectation) Verdict {
 		return judgeWrite(r, e.Request)
 	}
 	switch {
+	case e.Role == Input:
+		return judgeInput(r, e)
 	case e.Role == Lookup && (r.Status == http.StatusNotFound || r.Status == http.StatusGone):
 		return Verdict{State: Complete, Empty: true}
 	case e.Role == Lookup && (r.Status == http.StatusBadRequest || r.Status == http.StatusRequestURITooLong || r.Status == http.StatusUnprocessableEntity):

@@ -159,6 +159,35 @@ var lists = map[string]example{
 
 func TestLists(t *testing.T) { check(t, verdict.Source, lists) }
 
+func TestInputs(t *testing.T) {
+	lines, articles := at("lines"), at("catalog.article")
+	entry := verdict.Expectation{Records: items.Records, Page: &verdict.Page{}}
+	check(t, verdict.Input, map[string]example{
+		"flag":             {body: `{"id":7,"has_more":true,"items":[1]}`, expect: items, want: "partial has_more is true"},
+		"truncated":        {body: `{"date":"2027-03-01","truncated":true,"items":[1]}`, expect: items, want: "partial truncated is true"},
+		"cursor":           {body: `{"date":"2027-03-01","items":[1],"meta":{"next_cursor":"x"}}`, expect: items, want: "partial next_cursor names"},
+		"only a list":      {body: `{"total":4,"items":[1]}`, expect: items, want: "partial total is 4"},
+		"last page":        {body: `{"shop":"a","page":2,"total":4,"lines":[1]}`, expect: lines, want: "partial total is 4"},
+		"total of records": {body: `{"currency":"EUR","total_count":4,"lines":[1]}`, expect: lines, want: "partial total_count is 4"},
+		"errors":           {body: `{"id":7,"lines":[1],"errors":["timeout"]}`, expect: lines, want: "partial reports an error"},
+		"XML":              {body: `<catalog recordCount="2"><article>1</article></catalog>`, expect: articles, want: "partial recordCount is 2"},
+		"entry with error": {body: `{"items":[1],"error":"timeout"}`, expect: entry, want: "partial reports an error"},
+
+		"entry of several": {body: `{"has_more":true,"total":4,"items":[1]}`, expect: entry, want: "complete"},
+		"equal count":      {body: `{"count":2,"has_more":false,"errors":[],"items":[1,2]}`, expect: items, want: "complete"},
+		"amount":           {body: `{"total":195,"lines":[1]}`, expect: lines, want: "complete"},
+		"cents":            {body: `{"total":195.00,"items":[1]}`, expect: items, want: "complete"},
+		"customer":         {body: `{"customer":{"name":"a"},"total":195,"total_items":5,"items":[1]}`, expect: items, want: "complete"},
+		"header":           {body: `{"header":{"order":"A","total":195},"items":[1]}`, expect: items, want: "complete"},
+		"XML order":        {body: `<order><total>195</total><item>1</item></order>`, expect: at("order.item"), want: "complete"},
+		"printed invoice":  {body: `{"page":1,"currency":"EUR","total":195,"lines":[1]}`, expect: lines, want: "complete"},
+		"declined order":   {body: `{"id":7,"partial":true,"status":"failed","error":"declined","items":[1]}`, expect: items, want: "complete"},
+		"test report":      {body: `{"suite":"a","status":"failed","errors":2,"results":[1]}`, expect: at("results"), want: "complete"},
+		"timetable":        {body: `{"stop":"a","offset":"+01:00","next":"10:00","items":[1]}`, expect: items, want: "complete"},
+		"several lists":    {body: `{"recordCount":3,"lines":[1],"notes":[1,2]}`, expect: lines, want: "complete"},
+	})
+}
+
 func TestLookups(t *testing.T) {
 	first := verdict.Expectation{Records: items.Records, Match: verdict.Match{First: true}}
 	lines := verdict.Expectation{Match: verdict.Match{Fields: []string{"lines"}}}
@@ -288,7 +317,7 @@ func FuzzJudge(f *testing.F) {
 		r := example{body: body, headers: headers}.response()
 		e := verdict.Expectation{Records: strings.Fields(records), File: verdict.File{Format: format}}
 		verdict.ShownPaging(r, e.Records)
-		for _, e.Role = range []verdict.Role{verdict.Source, verdict.Lookup, verdict.Download, verdict.Target} {
+		for _, e.Role = range []verdict.Role{verdict.Source, verdict.Lookup, verdict.Download, verdict.Input, verdict.Target} {
 			v := verdict.Judge(r, e)
 			if v.State == verdict.Complete && v.Reason != "" || v.State == verdict.Failed && v.Reason == "" || len(v.Quote) > 300 {
 				t.Errorf("%s: got %+v", e.Role, v)

@@ -4,6 +4,7 @@ import { shown } from "./confidential";
 import { requireOneSpelling } from "./convertpaths";
 import { Invalid, ShapeChanged } from "./errors";
 import { filePath } from "./meta";
+import { judgeResponse } from "./node";
 import { type ColumnNotation, type NotationCheck, notationCheck } from "./notation";
 import { excludedBatch, excludesFile, excludesMessage, type Selection } from "./selection";
 import type { Batch, Data, RunInfo, Source } from "./types";
@@ -72,6 +73,13 @@ function select(run: RunInfo, document: Data, { records = [], format }: MessageO
   return Array.isArray(value) ? value : [value];
 }
 
+/** Fails if the parsed input of a mirror says that its list is partial. The node checks a blob when it opens it. */
+function requireComplete(run: RunInfo, json: Data, { records = [] }: MessageOptions): void {
+  if (!run.mirrors || records.length === 0) return;
+  const { reason } = judgeResponse({ json }, { role: "input", records });
+  if (reason !== undefined) throw new Invalid(reason);
+}
+
 function checkColumns(columns: readonly string[] | undefined, expected: readonly string[]): ShapeChanged | undefined {
   const missing = columns ? expected.filter((name) => !columns.includes(name)) : [];
   if (missing.length === 0) return undefined;
@@ -94,7 +102,7 @@ function* read(run: RunInfo, blob: Blob, options: MessageOptions): Iterable<Batc
     yield { records: [{ content: blob, size: blob.size }], ...named };
     return;
   }
-  run.records.open({ ...inputOf(blob, options), sample: run.preview });
+  run.records.open({ ...inputOf(blob, options), sample: run.preview, mirror: run.mirrors });
   let count = 0;
   for (let batch = run.records.next(); batch !== null; batch = run.records.next()) {
     count += batch.records.length;
@@ -174,6 +182,7 @@ export function message(
       yield { records: [input], ids: run.records.identifyInput() };
     } else {
       if (!run.preview) run.records.checkInput();
+      requireComplete(run, input, options);
       const all = select(run, format === "hl7" && !options.exactHl7 ? withoutLayout(input) : input, options);
       if (all.length > 1 || checksOneRecord) checkNotation(run, { format: "json", records: options.records }, "");
       for (let i = 0; i < all.length; i += batchSize) {

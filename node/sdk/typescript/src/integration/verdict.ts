@@ -24,7 +24,7 @@ export type Judged = { [Field in Exclude<keyof HttpResponse, "ok" | "xml">]?: Ht
 
 /** See Expectation in Go. */
 export interface Expectation {
-  role: "source" | "lookup" | "download" | "target";
+  role: "source" | "lookup" | "download" | "target" | "input";
   records?: readonly string[] | undefined;
   mirror?: boolean | undefined;
   allowPartial?: boolean | undefined;
