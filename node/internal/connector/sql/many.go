@@ -23,6 +23,7 @@ type manyArgs struct {
 	Transaction string          `json:"transaction"`
 	Table       *targetTable    `json:"table"`
 	Records     []int           `json:"records" help:"The number of rows of each record. With it, a record whose values the database rejects is skipped and reported."`
+	Limits      []paramLimit    `json:"limits" help:"A row that one of these columns would round is an invalid argument."`
 }
 
 // Session implements [connector.Continued].
@@ -41,6 +42,8 @@ func (a *manyArgs) ReadQuick(raw json.RawMessage) bool {
 			good = service.DecodeArgs(opExecMany, value, a.Table) == nil
 		case name == "records" && good:
 			good = json.Unmarshal(value, &a.Records) == nil
+		case name == "limits" && good:
+			good = json.Unmarshal(value, &a.Limits) == nil
 		case into != nil && good:
 			*into, good = ordered.Text(value)
 		default:
@@ -90,7 +93,7 @@ func (s *link) bindMany(a *manyArgs) (*shape, paramRows, error) {
 	if err != nil {
 		return nil, paramRows{}, s.wrong(err)
 	}
-	rows, err := s.bindRows(a.Rows, columnsOf(sh))
+	rows, err := s.bindRows(a.Rows, columnsOf(sh), a.Limits)
 	if err != nil {
 		e := service.AsError(s.wrong(err))
 		if row, ok := errors.AsType[*rowError](err); ok {
@@ -155,8 +158,11 @@ func (c paramColumns) arrange(values, row []any) {
 
 // bindRows reads a valid JSON array of parameter objects. Unless the dialect has its own way to run
 // them, it converts the values for the driver.
-func (s *link) bindRows(valid json.RawMessage, columns paramColumns) (paramRows, error) {
+func (s *link) bindRows(valid json.RawMessage, columns paramColumns, limits []paramLimit) (paramRows, error) {
 	rows, err := readParamRows(valid, columns)
+	if err == nil {
+		err = checkLimits(limits, columns, rows)
+	}
 	if err != nil || s.dialect.many != nil {
 		return rows, err
 	}

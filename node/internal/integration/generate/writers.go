@@ -80,7 +80,9 @@ func (g *generator) column(t *target, f field) (o object) {
 		o.option("cast", cast)
 	}
 	g.emptyColumn(t, f, &o)
-	o.option("assumed", columns.Assumed(t.SQL, f.Field, name))
+	assumed := columns.Assumed(t.SQL, f.Field, name)
+	o.option("assumed", assumed)
+	o.option("clock", assumed == "" && f.Value != nil && f.Value.From == "$meta.time")
 	if t.SQL.Create {
 		if f.Declared != "" && !columnType.MatchString(f.Declared) {
 			g.fail(f.at+".declared", "invalid", "reason", "must be a column type such as numeric(10,2)")

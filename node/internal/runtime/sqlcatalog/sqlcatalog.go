@@ -34,8 +34,9 @@ type statements struct{ tables, columns, keys string }
 
 const (
 	postgresTable = `(SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-		WHERE c.relname = :name AND n.nspname = COALESCE(NULLIF(:schema, ''), current_schema()))`
-	mysqlTable = `table_schema = DATABASE() AND table_name = :name`
+		WHERE c.relname = :name AND (CAST(n.nspname AS text) = :schema OR :schema = '' AND pg_table_is_visible(c.oid)))`
+	// MySQLTable selects the rows of information_schema for the parameters schema and name.
+	MySQLTable = `table_schema = COALESCE(NULLIF(:schema, ''), DATABASE()) AND table_name = :name`
 )
 
 var dialects = map[string]statements{
@@ -60,9 +61,9 @@ var dialects = map[string]statements{
 		tables: `SELECT table_name AS name FROM information_schema.tables WHERE table_schema = DATABASE() AND table_type = 'BASE TABLE' ORDER BY 1`,
 		columns: `SELECT column_name AS name, CAST(column_type AS CHAR) AS type, IF(is_nullable = 'NO', 'y', 'n') AS required,
 			IF(column_default IS NOT NULL AND column_default <> 'NULL' OR extra LIKE '%auto_increment%', 'y', 'n') AS filled
-			FROM information_schema.columns WHERE ` + mysqlTable + ` AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position`,
+			FROM information_schema.columns WHERE ` + MySQLTable + ` AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position`,
 		keys: `SELECT index_name AS id, column_name AS name FROM information_schema.statistics
-			WHERE ` + mysqlTable + ` AND non_unique = 0 ORDER BY index_name <> 'PRIMARY', index_name, seq_in_index`,
+			WHERE ` + MySQLTable + ` AND non_unique = 0 ORDER BY index_name <> 'PRIMARY', index_name, seq_in_index`,
 	},
 	"sqlite": {
 		tables: `SELECT name FROM sqlite_master WHERE type = 'table' AND substr(name, 1, 7) <> 'sqlite_' ORDER BY 1`,
@@ -104,7 +105,7 @@ func Columns(driver string, query Query, table SQLTable) (SQLColumns, error) {
 		return out, err
 	}
 	params := map[string]any{"name": table.Name}
-	if driver == "postgres" {
+	if driver != "sqlite" {
 		params["schema"] = table.Schema
 	}
 	var columns []struct{ Name, Type, Required, Filled string }

@@ -50,7 +50,7 @@ function quietly(cleanup: () => unknown): void {
  * With `table`, the node may combine the rows of an integration's table target into few statements. With `records`, the
  * number of rows of each record, it skips the records that the database rejects.
  */
-export type ExecManyOptions = Pick<Arguments["sql.execMany"], "table" | "records">;
+export type ExecManyOptions = Pick<Arguments["sql.execMany"], "table" | "records" | "limits">;
 
 /** The result of `execMany` for a table target. */
 export interface ExecManyResult {
@@ -108,7 +108,7 @@ class Transaction implements SqlExecutor {
   }
 
   execMany(sql: string, rows: readonly unknown[], options?: ExecManyOptions): { affected: number } {
-    return execMany(this.#run, options?.table || options?.records ? { ...this.#target, table: options.table, records: options.records } : this.#target, sql, rows);
+    return execMany(this.#run, options?.table || options?.records || options?.limits ? { ...this.#target, table: options.table, records: options.records, limits: options.limits } : this.#target, sql, rows);
   }
 
   batches<R = Row>(sql: string, params?: SqlParams, size?: number, options?: { localTimes?: boolean; numbers?: readonly string[] | undefined }): IterableIterator<R[]> {

@@ -67,6 +67,7 @@ func newTableLoad(t *testing.T) *tableLoad {
 	ops["sql.dialect"] = func(context.Context, *service.Call, json.RawMessage) (any, error) {
 		return map[string]any{"dialect": "postgres", "fake": true}, nil
 	}
+	ops["integration.checkTable"] = func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil }
 	ops["integration.begin"] = func(context.Context, *service.Call, json.RawMessage) (any, error) {
 		return map[string]any{"run": "run", "time": "2027-03-01T00:00:00Z", "background": l.background}, nil
 	}

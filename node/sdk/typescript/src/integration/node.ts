@@ -6,6 +6,7 @@ import type { Problem } from "./item";
 import type { Begun, Ledger } from "./ledger";
 import type { MirrorCall } from "./mirrorcall";
 import type { ColumnNotation, InputVerdict, RowVerdict } from "./notation";
+import type { ColumnLimit } from "./statements";
 import type { Batch, Data, HeaderField } from "./types";
 import type { Expectation, Judged, Verdict } from "./verdict";
 
@@ -35,8 +36,17 @@ export const memory = {
   forgetAbsent: (): void => { host("integration.forgetAbsent", {}); },
 };
 
-/** Returns why a table would change the values for the assumed types of its columns, or "". */
-export const checkTable = (args: object): string => (host("integration.checkTable", args) as string | null) ?? "";
+/** What the catalog shows of a table. */
+export interface TableVerdict {
+  /** Why it must not be written. */
+  reason?: string;
+  /** Those of the columns without an assumed type. */
+  limits?: ColumnLimit[];
+  /** An upsert could add a row for a stored key. */
+  mayRepeatKeys?: boolean;
+}
+
+export const checkTable = (args: object): TableVerdict => (host("integration.checkTable", args) as TableVerdict | null) ?? {};
 
 /** Passes a part of a rehearsal's results to the node. */
 export const reportRehearsed = (part: object): void => { host("integration.rehearsed", part); };

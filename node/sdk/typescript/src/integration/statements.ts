@@ -22,10 +22,15 @@ export interface TableColumn {
   optional?: boolean;
   /** The type for which its values are converted. A run fails if the actual type could change them. */
   assumed?: string;
+  /** The value is the time of the node's clock, whose precision the column may reduce. */
+  clock?: boolean;
   /** The type and NOT NULL constraint in a new table. */
   declared?: string;
   required?: boolean;
 }
+
+/** The precision of a column's actual type. */
+export type ColumnLimit = Omit<NonNullable<ExecManyOptions["limits"]>[number], "parameter">;
 
 /** Returns further arguments of COALESCE for a missing value. `valueOf` returns the SQL of another column's value. */
 export type Fallback = (valueOf: (column: TableColumn) => string) => string;
@@ -104,6 +109,12 @@ export class Statements {
     const { schema = "", table } = this.#tableName;
     const key = statement === "upsert" ? this.#key : [];
     return { table: { schema, name: table, columns: this.#columns.map(({ name }) => name), key: key.map(({ name }) => name) } };
+  }
+
+  /** Returns the options that let the node reject a row which one of the columns would round. */
+  limiting(all: readonly ColumnLimit[] = []): ExecManyOptions {
+    const limits = this.#columns.flatMap((c) => all.filter(({ column }) => column === c.name).map((limit) => ({ ...limit, parameter: this.#parameter(c) })));
+    return limits.length === 0 ? {} : { limits };
   }
 
   insert(fallbacks?: ReadonlyMap<TableColumn, Fallback>): string {

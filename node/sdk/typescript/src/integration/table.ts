@@ -1,16 +1,17 @@
 import { hash, ServiceError, type SqlExecutor } from "@signalbox/sdk";
+import type { ExecManyOptions } from "../sql";
 import { deferrable } from "./background";
 import { keyCollation } from "./collation";
 import { createTable } from "./createtable";
 import { Invalid } from "./errors";
 import { type Intent, withIntent } from "./intent";
 import type { Mirroring, MirrorOptions } from "./mirror";
-import { checkTable, isFakeDatabase } from "./node";
+import { checkTable, isFakeDatabase, type TableVerdict } from "./node";
 import { checkNoNul, describeValues, detailsOf, isUnrepresentable } from "./refusal";
 import { Statements, type TableColumn, type TableName } from "./statements";
 import { noOmissions, type Omissions, omissionsOf } from "./tablecatalog";
 import { engineReachOf } from "./tableengines";
-import { inKeyOrder, type KeyedTable, keyText, type Plan, type Write } from "./tablekeys";
+import { inKeyOrder, type KeyedTable, keyText, type Plan, requireUniqueKeys, type Tx, type Write } from "./tablekeys";
 import { atomically, executorOf, inQueryTransaction } from "./transaction";
 import type { Data, EngineReach, RunInfo, Writer } from "./types";
 
@@ -26,6 +27,8 @@ export interface TableOptions extends TableName {
 
 interface WrittenTable extends KeyedTable {
   omissions: (tx: SqlExecutor) => Omissions;
+  /** That of the current run. */
+  verdict: TableVerdict;
 }
 
 /** SQLSTATEs of invalid data, constraints, a view's check option, an oversized index entry and a trigger's exception. */
@@ -59,8 +62,8 @@ function isConflict(driver: string, error: unknown): boolean {
   return constraint === "unique" || constraint === "foreign_key" || sqlstate === exclusionViolation || (driver === "mysql" && number === mysqlSeveralRows);
 }
 
-function update(tx: SqlExecutor, options: TableOptions, statements: Statements, rows: Data[], coalesced: readonly TableColumn[]): void {
-  let found = tx.execMany(statements.update(coalesced), statements.bind(rows)).affected >= rows.length;
+function update(tx: Tx, options: TableOptions, statements: Statements, rows: Data[], coalesced: readonly TableColumn[], limiting: ExecManyOptions): void {
+  let found = tx.execMany(statements.update(coalesced), statements.bind(rows), limiting).affected >= rows.length;
   // A key that matches several rows can make up for one that matches none.
   for (let i = 0; found && rows.length > 1 && i < rows.length; i += keysPerQuery) {
     found = Number(tx.one(...statements.allExist(rows.slice(i, i + keysPerQuery)))?.found) === 1;
@@ -70,11 +73,13 @@ function update(tx: SqlExecutor, options: TableOptions, statements: Statements, 
   throw new Invalid(`the table ${options.table} has no row with ${key}; add the row, or use the mode upsert`);
 }
 
+const upserts = ({ mode }: TableOptions): boolean => mode === "upsert" || mode === "mirror";
+
 /** Writes the given columns of rows. */
-function columnWriter(options: TableOptions, columns: readonly TableColumn[], { coalesced, insertable, fallbacks } = noOmissions): Write {
+function columnWriter(options: TableOptions, table: WrittenTable, columns: readonly TableColumn[], { coalesced, insertable, fallbacks } = noOmissions): Write {
   const statements = new Statements(options, columns, options.key ?? []);
-  if (options.mode === "update") return (tx, rows) => { update(tx, options, statements, rows, coalesced); };
-  const upsert = options.mode === "upsert" || options.mode === "mirror";
+  if (options.mode === "update") return (tx, rows) => { update(tx, options, statements, rows, coalesced, statements.limiting(table.verdict.limits)); };
+  const upsert = upserts(options);
   const sql = upsert ? statements.upsert(coalesced, new Map([...fallbacks ?? []].filter(([column]) => coalesced.includes(column)))) : statements.insert();
   const combining = statements.combining(upsert ? "upsert" : "insert");
   const omitted = options.columns.filter((column) => !columns.includes(column));
@@ -83,8 +88,11 @@ function columnWriter(options: TableOptions, columns: readonly TableColumn[], { 
   const updatesFirst = upsert && omitted.some((column) => !insertable.includes(column));
   return (tx, rows) => {
     const bound = areParameters ? rows : statements.bind(rows);
-    if (updatesFirst && tx.execMany(statements.update(coalesced), bound).affected === rows.length) return;
-    tx.execMany(sql, bound, combining);
+    const { limits, mayRepeatKeys } = table.verdict;
+    const limiting = limits && statements.limiting(limits);
+    if (updatesFirst && tx.execMany(statements.update(coalesced), bound, limiting).affected === rows.length) return;
+    tx.execMany(sql, bound, { ...combining, ...limiting });
+    if (mayRepeatKeys === true) requireUniqueKeys(tx, table, rows);
   };
 }
 
@@ -128,7 +136,7 @@ function groupByEmpty(rows: Data[], optional: readonly TableColumn[], key: reado
 }
 
 /** Writes rows that omit columns, with one statement for each combination of those that COALESCE cannot handle. */
-function planOfOmitting(options: TableOptions, rows: Data[], omitted: readonly TableColumn[], omissions: Omissions): Plan {
+function planOfOmitting(options: TableOptions, table: WrittenTable, rows: Data[], omitted: readonly TableColumn[], omissions: Omissions): Plan {
   const { columns, mode, key = [] } = options;
   // NULL cannot stand for both states.
   const coalesced = omitted.filter((c) => omissions.coalesced.includes(c) && !(c.optional === true && hasValue(rows, c.name, null)));
@@ -139,7 +147,7 @@ function planOfOmitting(options: TableOptions, rows: Data[], omitted: readonly T
   const write: Plan["write"] = (tx) => {
     for (const alike of groups) {
       const given = (omissions.fallbacks?.size ? keyFirst : columns).filter((c) => !others.includes(c) || alike[0][c.name] !== omissionOf(c));
-      columnWriter(options, given, { ...omissions, coalesced })(tx, alike);
+      columnWriter(options, table, given, { ...omissions, coalesced })(tx, alike);
     }
   };
   if (mode === "insert" || mode === "replace" || !isReordered) return { write };
@@ -149,12 +157,12 @@ function planOfOmitting(options: TableOptions, rows: Data[], omitted: readonly T
 /** Leaves the columns that a row omits unchanged. In a new row, they get their default. */
 function rowWriter(options: TableOptions, table: WrittenTable): Write {
   const omissible = omissibleOf(options);
-  const writeComplete = columnWriter(options, options.columns);
+  const writeComplete = columnWriter(options, table, options.columns);
   if (omissible.length === 0) return writeComplete;
   return inKeyOrder(table, (rows, tx): Plan => {
     const omitted = omittedIn(rows, omissible);
     if (omitted.length === 0) return { write: () => { writeComplete(tx, rows); } };
-    return planOfOmitting(options, rows, omitted, rows.length < minCoalescedRows ? noOmissions : table.omissions(tx));
+    return planOfOmitting(options, table, rows, omitted, rows.length < minCoalescedRows ? noOmissions : table.omissions(tx));
   });
 }
 
@@ -193,10 +201,14 @@ function engineReach(options: TableOptions, run: RunInfo): EngineReach {
   return reach;
 }
 
-function requireAssumedTypes({ connection, driver, schema, table, columns }: TableOptions): void {
-  const types = columns.filter(({ assumed }) => assumed !== undefined).map(({ name, assumed }) => [name, assumed]);
-  const reason = types.length === 0 ? "" : checkTable({ connection, driver, schema, table, assumed: Object.fromEntries(types) });
-  if (reason !== "") throw new Invalid(reason);
+/** Throws if the table would change converted values, or repeat keys. Only MySQL accepts an upsert without a unique index. */
+function requireSuitableTable(options: TableOptions): TableVerdict {
+  const { connection, driver, schema, table, columns, key } = options;
+  const types = columns.filter(({ clock }) => clock !== true).map(({ name, assumed = "" }) => [name, assumed]);
+  const unique = driver === "mysql" && upserts(options) ? key : undefined;
+  const verdict = checkTable({ connection, driver, schema, table, assumed: Object.fromEntries(types), unique });
+  if (verdict.reason !== undefined) throw new Invalid(verdict.reason);
+  return verdict;
 }
 
 function intentOfTable({ connection, schema = "", table, mode, key = [], create = false, mirror, columns }: TableOptions): Intent {
@@ -222,6 +234,7 @@ export function toTable(options: TableOptions): Writer {
     key: columns.filter(({ name }) => key.includes(name)),
     canUndo: (tx) => (isTransactional ??= driver !== "mysql" || engineReachOf(tx, options) === "none"),
     omissions: (tx) => (omissions ??= omissionsOf(tx, options, columns, key, mode)),
+    verdict: {},
   };
   const writer: Writer = {
     kind: "table",
@@ -236,9 +249,9 @@ export function toTable(options: TableOptions): Writer {
   writer.prepare = ({ ctx }) => {
     isTransactional = omissions = undefined;
     if (options.create === true) ctx.conn.sql(connection).exec(createTable(options));
-    requireAssumedTypes(options);
+    table.verdict = requireSuitableTable(options);
   };
-  if (mode !== "update" && !replaces) writer.isOneStatement = (rows) => omittedIn(rows, omissibleOf(options)).length === 0;
+  if (mode !== "update" && !replaces) writer.isOneStatement = (rows) => table.verdict.mayRepeatKeys !== true && omittedIn(rows, omissibleOf(options)).length === 0;
   if (mode === "mirror" && options.mirror) writer.mirroring = mirroringOf(options, options.mirror);
   if (mode !== "insert") {
     writer.keyFields = replaces ? ["key"] : key;

@@ -48,11 +48,12 @@ function areIntegers(keys: Data[], columns: readonly TableColumn[]): boolean {
   return true;
 }
 
-/** Counts the stored keys that match any of the given ones, and the matches of their rows. */
-function countStored(tx: Tx, table: KeyedTable, keys: Data[]): { keys: number; rows: number } {
+/** Counts the stored keys that match any of the given ones, the matches of their rows, and the most rows of one key. */
+function countStored(tx: Tx, table: KeyedTable, keys: Data[]): { keys: number; rows: number; most: number } {
   const found = new Set<string>();
   let rows = 0;
-  if (keys.length === 0) return { keys: 0, rows };
+  let most = 0;
+  if (keys.length === 0) return { keys: 0, rows, most };
   const names = table.key.map(({ name }) => name);
   const [sql, sets] = new Statements(table.name, table.key, names).storedKeys(keys, Math.min(padded(keys.length), keysPerQuery));
   for (const params of sets) {
@@ -60,10 +61,19 @@ function countStored(tx: Tx, table: KeyedTable, keys: Data[]): { keys: number; r
       for (const row of batch) {
         found.add(keyText(row, names));
         rows += Number(row[rowCountColumn]);
+        most = Math.max(most, Number(row[rowCountColumn]));
       }
     }
   }
-  return { keys: found.size, rows };
+  return { keys: found.size, rows, most };
+}
+
+/** Fails the run if the table has several rows for the key of an upserted row. The caller must roll back. */
+export function requireUniqueKeys(tx: Tx, table: KeyedTable, rows: Data[]): void {
+  if (countStored(tx, table, rows).most <= 1) return;
+  const key = table.key.map(({ name }) => name).join(", ");
+  const advice = "add a unique index on those columns to the table that stores the rows, and then resend";
+  throw new ServiceError("outgoing_failed", `${table.name.table} would have several rows with the same key ${key}; ${advice}`, 422);
 }
 
 function isAsExpected(tx: Tx, table: KeyedTable, { stored, rows, removed = [] }: Expected): boolean {

@@ -1,0 +1,12 @@
+version: 1
+name: stock
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+targets:
+  - name: stock
+    connection: db
+    sql: {driver: mysql, table: stock, mode: mirror, key: sku}
+    fields:
+      - {to: sku, value: sku}
+      - {to: qty, value: qty, type: integer}
