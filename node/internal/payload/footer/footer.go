@@ -148,15 +148,16 @@ func (t *Table) hasSums(r Row) bool {
 	return sums > others || sums > 0 && t.hasGap(r)
 }
 
-// hasOwnID reports whether a row starts with a number that is not a sum. One that repeats the record above, such as a
-// year, identifies no row.
+// hasOwnID reports whether a row starts with the next number, or with one that is not a sum. One that repeats the record
+// above, such as a year, identifies no row.
 func (t *Table) hasOwnID(r Row) bool {
 	if len(r.Cells) == 0 || len(t.columns) == 0 {
 		return false
 	}
 	first, value := t.columns[0], amountOf(r.Cells[0])
 	isSum := first.sum.equals(value) || first.section.equals(value)
-	return value.isNumber() && !isSum && r.Cells[0] != first.last
+	isNext := value[0] == amountOf(first.last)[0]+1
+	return isNext || value.isNumber() && !isSum && r.Cells[0] != first.last
 }
 
 // IsTotal reports whether a row is labeled as a total, and has the sums of the records. With an ID, or with a label such

@@ -36,7 +36,9 @@ func TestLastRow(t *testing.T) {
 		"a;1\nb;2\nc;3\nd;4\ne;5\nTotal sales;15": {true, true},
 		"2027;a;1;1\n2027;b;2;1\n2027;Total;3;2":  {true, true},
 		"1;a;x;4\n2;b;y;5\n99999;Gesamt;;9":       {true, true},
-		"1;a\n2;b\n3;Total":                       {true, true},
+		"2;a\n5;b\n7;Total":                       {true, true},
+		"1;a;2\n2;b;3\n3;Total;5":                 {false, true},
+		"1;a;2x\n2;b;3\n3;Total;70":               {false, true},
 		"a;1\nb;2\nSumme netto (EUR):;3":          {true, true},
 
 		"a;1.25\nx;1;50\nTotal;2.75":                     {true, true},
