@@ -104,6 +104,7 @@ func Operations(tempDir string) map[string]service.Operation {
 		"records.open":          operation(sessions, (*session).open),
 		"records.checkNotation": operation(sessions, (*session).checkNotation),
 		"records.checkRows":     operation(sessions, (*session).checkRows),
+		"records.headers":       operation(sessions, (*session).headers),
 		"records.next":          operation(sessions, (*session).next),
 		"records.matches":       operation(sessions, (*session).matches),
 		"records.sniff":         operation(sessions, (*session).sniff),

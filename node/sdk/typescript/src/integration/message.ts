@@ -80,12 +80,14 @@ function requireComplete(run: RunInfo, json: Data, { records = [] }: MessageOpti
   if (reason !== undefined) throw new Invalid(reason);
 }
 
-function checkColumns(columns: readonly string[] | undefined, expected: readonly string[]): ShapeChanged | undefined {
+/** `file` is the name of an entry or an attachment. */
+function checkColumns(columns: readonly string[] | undefined, expected: readonly string[], file?: string): ShapeChanged | undefined {
   const missing = columns ? expected.filter((name) => !columns.includes(name)) : [];
   if (missing.length === 0) return undefined;
   const list = (names: readonly string[] = []): string => names.slice(0, 20).map((name) => JSON.stringify(name.slice(0, 60))).join(", ");
   const title = columns?.length === 1 && missing.length > 1 ? "; if that is a title, set source.skip" : "";
-  return new ShapeChanged(missing, `the input has no column ${list(missing)}; its columns are ${shown(list(columns))}; correct the input, or edit the integration${title}`);
+  const cause = file ? `the file ${shown(file)} has no column ${list(missing)}, so this attempt wrote nothing` : `the input has no column ${list(missing)}`;
+  return new ShapeChanged(missing, `${cause}; its columns are ${shown(list(columns))}; correct the input, or edit the integration${title}`);
 }
 
 /** Returns the arguments with which the node reads a blob. */
@@ -103,11 +105,12 @@ function* read(run: RunInfo, blob: Blob, options: MessageOptions): Iterable<Batc
     return;
   }
   run.records.open({ ...inputOf(blob, options), sample: run.preview, mirror: run.mirrors });
+  const attachment = options.attachments ? blob.name : undefined;
   let count = 0;
   for (let batch = run.records.next(); batch !== null; batch = run.records.next()) {
     count += batch.records.length;
     const file = batch.file === undefined ? named : { file: filePath(run, blob.name, batch.file) };
-    yield { ...batch, ...file, records: asObjects(batch.records, format), changed: checkColumns(batch.columns, expect) };
+    yield { ...batch, ...file, records: asObjects(batch.records, format), changed: checkColumns(batch.columns, expect, batch.file ?? attachment) };
   }
   if (count > 0 || format !== "xml" || !options.records?.length) return;
   if (blob.size > maxEmptyDocument) throw new ShapeChanged([options.records.join(".")], `the input has no ${options.records.join(".")}`);
@@ -127,9 +130,19 @@ function* atLeast(minimum: number, batches: Iterable<Batch>): Iterable<Batch> {
   yield* held;
 }
 
-/** Checks the notation of all files before it returns the first record. */
+/** Checks the columns of all tables but the first, which is checked with its first batch. */
+function checkLaterTables(run: RunInfo, files: Blob[], options: MessageOptions): ShapeChanged | undefined {
+  const { expect = [] } = options;
+  if (expect.length === 0 || run.preview) return undefined;
+  const headers = files.flatMap((blob, i) => run.records.headers(inputOf(blob, options), i === 0 ? 1 : 0));
+  return headers.map(({ file, columns }) => checkColumns(columns, expect, file)).find(Boolean);
+}
+
+/** Checks the notation and the columns of all files before it returns the first record. */
 function* readFiles(run: RunInfo, files: Blob[], options: MessageOptions, checkNotation: NotationCheck): Iterable<Batch> {
   if (options.format !== "bytes") for (const blob of files) checkNotation(run, inputOf(blob, options), blob.name);
+  const changed = checkLaterTables(run, files, options);
+  if (changed) yield { records: [], changed }; // not thrown, so that the failed run can still read its business keys
   for (const blob of files) yield* read(run, blob, options);
 }
 

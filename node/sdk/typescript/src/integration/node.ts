@@ -141,6 +141,11 @@ export class Records {
     return host("records.checkNotation", { session: this.#session, args: { input, columns } }) as InputVerdict;
   }
 
+  /** Returns the headers of a blob's tables after the first `skip`, except those that repeat the previous one. */
+  headers(input: object, skip: number): { file: string; columns: string[] }[] {
+    return host("records.headers", { session: this.#session, args: { input, skip } }) as { file: string; columns: string[] }[];
+  }
+
   /** Adds rows to the check of a scope, after the `first` earlier ones. */
   checkRows(scope: string, columns: readonly ColumnNotation[], rows: readonly Data[], first: number): RowVerdict {
     return host("records.checkRows", { session: this.#session, args: { scope, columns, rows, first } }) as RowVerdict;
