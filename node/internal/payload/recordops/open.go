@@ -39,8 +39,9 @@ type openArgs struct {
 	Skip      int          `json:"skip"`
 	SkipLast  int          `json:"skipLast"`
 	Footer    string       `json:"footer"`
-	Sample    bool         `json:"sample"` // it may be only the start of a file, so it is not read ahead for its footer
-	Mirror    bool         `json:"mirror"` // the input must not say that it is partial
+	Sample    bool         `json:"sample"`    // it may be only the start of a file, so it is not read ahead for its footer
+	Mirror    bool         `json:"mirror"`    // the input must not say that it is partial
+	CheckOnly bool         `json:"checkOnly"` // it is not read after the checks of its footers and lists
 
 	Quote         string `json:"quote"`
 	BytePositions bool   `json:"bytePositions"`
@@ -152,6 +153,9 @@ func (s *session) open(ctx context.Context, a openArgs) (any, error) {
 		if err := input.requireComplete(ctx, a.Records); err != nil {
 			return nil, readError(err)
 		}
+	}
+	if a.CheckOnly {
+		return true, nil
 	}
 	s.reader.close()
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx)) // reading outlasts this operation

@@ -138,9 +138,16 @@ function checkLaterTables(run: RunInfo, files: Blob[], options: MessageOptions):
   return headers.map(({ file, columns }) => checkColumns(columns, expect, file)).find(Boolean);
 }
 
-/** Checks the notation and the columns of all files before it returns the first record. */
+/** Checks the footers and lists of all files but the first, which is checked when it is opened. */
+function checkLaterFiles(run: RunInfo, files: Blob[], options: MessageOptions): void {
+  if (options.format === "bytes") return;
+  for (const blob of files.slice(1)) run.records.open({ ...inputOf(blob, options), sample: run.preview, mirror: run.mirrors, checkOnly: true });
+}
+
+/** Checks all files before it returns the first record. */
 function* readFiles(run: RunInfo, files: Blob[], options: MessageOptions, checkNotation: NotationCheck): Iterable<Batch> {
   if (options.format !== "bytes") for (const blob of files) checkNotation(run, inputOf(blob, options), blob.name);
+  checkLaterFiles(run, files, options);
   const changed = checkLaterTables(run, files, options);
   if (changed) yield { records: [], changed }; // not thrown, so that the failed run can still read its business keys
   for (const blob of files) yield* read(run, blob, options);
