@@ -13,7 +13,7 @@ const CodeRemovalUnconfirmed = "removal_unconfirmed"
 
 // The values of [Removal.Reason].
 const (
-	RemovalTooMany   = "too_many"  // more than the target's max_removed
+	RemovalTooMany   = "too_many"  // more than the target's max_removed, or any if a response may be incomplete
 	RemovalTruncated = "truncated" // unlike the previous file, this one does not end with a line break; Absent is not yet known
 )
 

@@ -35,6 +35,11 @@ test.each([
     'the input lacks %d of the %d rows of the table %s, which exceeds max_removed; its records are written, but no row was removed; confirm or decline the removal in To do (signalbox todo)',
     ['2', '3', 'catalog'], 'The input lacks 2 of the 3 rows of the table catalog.',
   ],
+  [
+    'node/internal/runtime/ledger/removal.go',
+    'the input lacks %d of the %d rows of the table %s, and may be incomplete (%s); its records are written, but no row was removed; check request.paging, and confirm or decline the removal in To do (signalbox todo)',
+    ['2', '3', 'catalog', 'done is false'], 'may be incomplete (done is false).',
+  ],
   ['node/internal/runtime/ledger/truncation.go', truncated, ['the input', 'confirm or decline it in To do (signalbox todo)'], 'The input may be truncated'],
   ['node/internal/runtime/ledger/truncation.go', truncated, ['p1.csv', 'confirm or decline it in To do (signalbox todo)'], 'p1.csv may be truncated'],
   [control, 'integration %s is paused; resume it to poll its source', ['pay'], 'pay is paused. Resume'],

@@ -36,6 +36,7 @@ const phrases: readonly (readonly [RegExp, Key])[] = [
   [/^(?:.*: )?nothing was sent, because this changes or removes data that was already delivered to (?<names>.+?) and must be corrected there; to continue, choose in the correction form .+$/, 'phrase.resend.contradicts'],
   [/^later input has written records; a resend can overwrite newer values$/, 'phrase.resend.newer'],
   [/^the input lacks (?<absent>\d+) of the (?<rows>\d+) rows of the table (?<table>.+), which exceeds max_removed; its records are written, but no row was removed; confirm .+$/, 'phrase.mirror.absent'],
+  [/^the input lacks (?<absent>\d+) of the (?<rows>\d+) rows of the table (?<table>.+), and may be incomplete \((?<sign>.+)\); its records are written, .+$/, 'phrase.mirror.doubtful'],
   [/^the input may be truncated, because it does not end with a line break; [^;]+; confirm .+$/, 'phrase.mirror.truncated'],
   [/^(?<name>.+) may be truncated, because it does not end with a line break; [^;]+; confirm .+$/, 'phrase.mirror.truncatedEntry'],
   [/^1 row$/, 'phrase.row'],

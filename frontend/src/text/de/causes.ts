@@ -146,6 +146,7 @@ export const causes = {
   'phrase.lastAdmin': '{name} ist der letzte lokale Administrator. Geben Sie zuerst einem anderen Konto diese Rolle.',
   'phrase.mail': '{value} ist keine E-Mail-Adresse. Geben Sie pro Feld eine Adresse ein, etwa ops@example.com.',
   'phrase.mirror.absent': 'In der Eingabe fehlen {absent} der {rows} Zeilen der Tabelle {table}. Der Lauf hat die Datensätze geschrieben, keine Zeile entfernt und unter Aufgaben nachgefragt.',
+  'phrase.mirror.doubtful': 'In der Eingabe fehlen {absent} der {rows} Zeilen der Tabelle {table}, und sie ist möglicherweise unvollständig ({sign}). Der Lauf hat die Datensätze geschrieben, keine Zeile entfernt und unter Aufgaben nachgefragt.',
   'phrase.mirror.truncated': 'Die Eingabe endet nicht mit einem Zeilenumbruch und ist möglicherweise abgeschnitten. Der Lauf hat die letzten Datensätze nicht geschrieben, keine Zeile entfernt und unter Aufgaben nachgefragt.',
   'phrase.mirror.truncatedEntry': '{name} endet nicht mit einem Zeilenumbruch und ist möglicherweise abgeschnitten. Der Lauf hat die letzten Datensätze nicht geschrieben, keine Zeile entfernt und unter Aufgaben nachgefragt.',
   'phrase.nameInUse': 'Dieser Name ist bereits vergeben. Wählen Sie einen anderen.',

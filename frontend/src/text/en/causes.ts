@@ -145,6 +145,7 @@ export const causes = {
   'phrase.lastAdmin': '{name} is the last local administrator. Give another account that role first.',
   'phrase.mail': '{value} is not a mail address. Enter one address per field, such as ops@example.com.',
   'phrase.mirror.absent': 'The input lacks {absent} of the {rows} rows of the table {table}. The run wrote its records, removed no row, and asked under To do.',
+  'phrase.mirror.doubtful': 'The input lacks {absent} of the {rows} rows of the table {table}, and may be incomplete ({sign}). The run wrote its records, removed no row, and asked under To do.',
   'phrase.mirror.truncated': 'The input may be truncated, because it does not end with a line break. The run did not write its last records, removed no row, and asked under To do.',
   'phrase.mirror.truncatedEntry': '{name} may be truncated, because it does not end with a line break. The run did not write its last records, removed no row, and asked under To do.',
   'phrase.nameInUse': 'This name is already in use. Choose another.',

@@ -155,7 +155,7 @@ func (v *envelope) addLists(object *ordered.Object, path []string, inResource bo
 		case []any:
 			size = max(size, 0) + len(inner)
 		case *ordered.Object:
-			if len(path) < 5 && (!isData || slices.Contains(v.Match.Fields, key)) {
+			if len(path) < 5 && !isFacet(key) && (!isData || slices.Contains(v.Match.Fields, key)) {
 				v.addLists(inner, append(slices.Clip(path), key), isData)
 			}
 		}

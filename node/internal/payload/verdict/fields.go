@@ -10,12 +10,17 @@ import (
 
 const maxDepth = 16
 
+// labels show that an object next to the list is another resource, such as its owner.
+var labels = namesOf("id uuid guid sku name login username email")
+
 // scope is what the surrounding objects say about a field.
 type scope struct {
 	size     int  // see [field]
 	doubtful bool // it may describe something other than the list, so it counts only for a mirror
 	nested   bool // it is in an object whose name does not say that it describes the list
 	measures bool // its numbers are amounts, timings or allowances
+	foreign  bool // its counts are those of another resource
+	tally    bool // it is in an object that has only numbers, so a 1 is no flag
 }
 
 func (v *envelope) addFields(object *ordered.Object, parent []string, s scope) {
@@ -39,6 +44,8 @@ func (v *envelope) addFields(object *ordered.Object, parent []string, s scope) {
 		case isObject && name == "shards": // their total is no number of records
 			v.fields = append(v.fields, field{path: append(path, "failed"), name: failedShards, value: member(inner, failureCounts)})
 		case isObject && len(path) >= maxDepth:
+		case isObject && isFacet(key):
+			v.addField(field{path: path}, key, s)
 		case isObject && isContainer:
 			if !s.nested {
 				v.objects = append(v.objects, inner)
@@ -68,7 +75,10 @@ func (s scope) within(key string, object *ordered.Object) scope {
 	s.nested = true
 	s.doubtful = s.doubtful || isResource(object)
 	s.measures = s.measures || wordsOf(key).has(measureWords) || member(object, moneyNames) != nil
+	s.foreign = s.foreign || member(object, labels) != nil && member(object, positions) == nil
+	s.tally = true
 	for _, value := range object.All() {
+		s.tally = s.tally && isInteger(value)
 		if list, ok := value.([]any); ok { // its fields can describe that list
 			s.doubtful, s.size = true, max(s.size, len(list))
 		}
@@ -81,9 +91,10 @@ func (v *envelope) addField(f field, key string, s scope) {
 	name := wordsOf(key)
 	m, isCertain := meaningOf(name, f.value, v.listName)
 	isCount := m == recordTotal || m == pageTotal || m == remainingCount
-	isVague := s.nested && len(name) == 1 && (isCount || m == nextPage)
+	mayBeCount := (m == moreIfTrue || m == partialIfTrue) && isInteger(f.value)
+	isVague := s.nested && (mayBeCount || len(name) == 1 && (isCount || m == nextPage))
 	switch {
-	case s.measures && (isCount || m == nextPage):
+	case s.measures && (isCount || m == nextPage), s.foreign && isCount, s.tally && mayBeCount:
 	case isCertain && !s.doubtful && !isVague, v.Mirror && f.path != nil:
 		f.meaning = m
 	}
@@ -92,6 +103,13 @@ func (v *envelope) addField(f field, key string, s scope) {
 		f.name = simplified(key)
 	}
 	v.fields = append(v.fields, f)
+}
+
+func isFacet(key string) bool { return wordsOf(key).has(facetWords) }
+
+func isInteger(value any) bool {
+	_, err := strconv.Atoi(textOf(value))
+	return err == nil
 }
 
 func isIndex(key string) bool { return key != "" && strings.Trim(key, "0123456789") == "" }

@@ -37,7 +37,9 @@ func describesPages(name string) bool {
 
 // judgeList judges a response with records.
 func judgeList(r Response, e Expectation, d document) Verdict {
-	v := envelopeOf(r, e, d)
+	certain := e
+	certain.Mirror = false
+	v := envelopeOf(r, certain, d)
 	reported := v.reportedError()
 	switch {
 	case reported != nil && !v.hasData:
@@ -48,11 +50,14 @@ func judgeList(r Response, e Expectation, d document) Verdict {
 	page := cmp.Or(e.Page, &Page{})
 	out := Verdict{State: Complete, Link: v.link, Read: v.progress(page.Read), More: v.more(r, *page)}
 	out.Exhausted = v.isExhausted(page.Read)
-	flaw, quote := cmp.Or(v.partialFlag(), v.change(*page)), ""
+	flaw, quote := cmp.Or(v.partialFlag(), v.change(*page, e.Mirror)), ""
 	if reported != nil {
 		flaw, quote = "the API reported an error in addition to its records", excerpt(diagnosisOf(reported))
 	}
-	if flaw != "" || out.More != "" {
+	if e.Mirror {
+		out.Doubt, out.Read.Doubts = envelopeOf(r, e, d).doubt(r, *page, out.Exhausted || v.hasReadTotal(page.Read))
+	}
+	if flaw != "" || out.More != "" || out.Doubt != "" {
 		out.State = Partial
 	}
 	switch {
@@ -245,7 +250,7 @@ func (v *envelope) progress(before Progress) Progress {
 
 // change returns the evidence that the list has changed since the previous page. Without a mirror, that matters only
 // if records were removed from a numbered list, because the next page then skips as many others.
-func (v *envelope) change(page Page) string {
+func (v *envelope) change(page Page, isMirror bool) string {
 	if v.size <= 0 {
 		return ""
 	}
@@ -256,7 +261,7 @@ func (v *envelope) change(page Page) string {
 		}
 		before := page.Read.Totals[i]
 		countsRemaining := !page.Numbered && now.Value == before.Value-before.Read
-		matters := v.Mirror || page.Numbered && now.Value < before.Value
+		matters := isMirror || page.Numbered && now.Value < before.Value
 		if now.Value != before.Value && !countsRemaining && matters {
 			return fmt.Sprintf("it has changed while it was read (%s was %d, and then %d)", now.Field, before.Value, now.Value)
 		}

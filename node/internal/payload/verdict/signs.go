@@ -15,10 +15,10 @@ var (
 	errorLists   = namesOf("err error errors errorlist errormessages usererrors validationerrors fault")
 	errorCodes   = namesOf("errorcode errcode errno errornumber haserror haserrors iserror errorcount numerrors")
 	errorTexts   = namesOf("errormessage errormsg errmsg errordescription errortext faultstring")
-	statusNames  = namesOf("status stat statuscode httpstatus httpstatuscode result resultcode ack outcome severity")
+	statusNames  = namesOf("status stat statuscode httpstatus httpstatuscode result resultcode ack outcome")
 	// stateNames can have a refusal, but are otherwise data.
 	stateNames = namesOf("state statustext statusname statusmessage disposition response responsecode responsestatus requeststatus " +
-		"resultstatus returncode deliverystatus sendstatus messagestatus processingstatus importstatus")
+		"resultstatus returncode deliverystatus sendstatus messagestatus processingstatus importstatus severity")
 	// failureCounts describe the request only at the top. Further down, they are the statistics of a resource.
 	failureCounts = namesOf("failed failures failedcount failurecount failedrecordcount")
 	// tallies show that a number named success next to them is a count.
@@ -42,7 +42,8 @@ func isErrorName(name string) bool { return errorLists[name] || errorCodes[name]
 
 // describesOutcome reports whether a field is about the request instead of the data.
 func describesOutcome(name string) bool {
-	return isErrorName(name) || successFlags[name] || statusNames[name] || explanations[name] || name == "code" || strings.HasPrefix(name, "error")
+	isDetail := explanations[name] || name == "code" || name == "severity"
+	return isDetail || isErrorName(name) || successFlags[name] || statusNames[name] || strings.HasPrefix(name, "error")
 }
 
 // isInformative reports whether a value says more than that there is no error, as {"code": 0, "message": ""} does.
@@ -115,6 +116,9 @@ func signsOf(object *ordered.Object, isEcho func(name string, value any) bool) (
 			s.confirmed = s.confirmed || name == "ack" && successWords[word]
 		case name == "code":
 			hasHTTPCode = counts(isHTTPError(value))
+		case name == "severity":
+			isSevere := counts(failedWords[simplified(textOf(value))] && isDiagnostic(object))
+			s.failed, s.refused = s.failed || isSevere, s.refused || isSevere
 		case stateNames[name]:
 			s.refused = s.refused || counts(isRefusal(stateOf(value)))
 		case explanations[name] || strings.HasSuffix(name, "reason"):
@@ -126,10 +130,13 @@ func signsOf(object *ordered.Object, isEcho func(name string, value any) bool) (
 	return s
 }
 
-func hasTally(object *ordered.Object) bool {
-	_, err := strconv.Atoi(textOf(member(object, tallies)))
-	return err == nil
+// isDiagnostic reports whether an object is a message about the request, as in FHIR, instead of a resource such as an alert.
+func isDiagnostic(object *ordered.Object) bool {
+	isOwn := member(object, recordIDs) != nil || member(object, statusNames) != nil
+	return !isOwn && (member(object, explanations) != nil || !hasData(object))
 }
+
+func hasTally(object *ordered.Object) bool { return isInteger(member(object, tallies)) }
 
 // stateOf returns the words of a state, and none for a longer text, which is content.
 func stateOf(value any) words {

@@ -52,7 +52,7 @@ type Redirect struct {
 type Expectation struct {
 	Role         Role     `json:"role"`
 	Records      []string `json:"records"`      // the names that lead to the outermost list of records
-	Mirror       bool     `json:"mirror"`       // rows are removed if the input lacks them, so any doubt counts
+	Mirror       bool     `json:"mirror"`       // rows are removed if the input lacks them, so there can be a [Verdict.Doubt]
 	AllowPartial bool     `json:"allowPartial"` // a partial response gets no [Verdict.Reason]
 
 	Page    *Page   `json:"page"` // nil if the caller requests no further pages
@@ -77,6 +77,8 @@ type Progress struct {
 
 	// Reached is set if the pages have exactly one of those totals, so a page that repeats is the end of the list.
 	Reached bool `json:"reached,omitempty"`
+
+	Doubts Doubts `json:"doubts,omitzero"`
 }
 
 // Total is a number of records or pages that a response announces.
@@ -152,6 +154,9 @@ type Verdict struct {
 	// Document replaces the body of a target's response, which has a script's notices around it.
 	Document string `json:"document,omitempty"`
 
+	// Doubt is an uncertain sign that records are missing, if this page is the last. A mirror then asks before it removes rows.
+	Doubt string `json:"doubt,omitempty"`
+
 	Empty bool     `json:"empty,omitempty"` // it has no records, and its body must not be read
 	More  string   `json:"more,omitempty"`  // the evidence of further pages
 	Link  string   `json:"link,omitempty"`  // the URL of the next page, from the Link header or a list of links
@@ -173,6 +178,8 @@ func Judge(r Response, e Expectation) Verdict {
 		return Verdict{State: Complete, Empty: true}
 	case e.Role == Lookup && (r.Status == http.StatusBadRequest || r.Status == http.StatusRequestURITooLong || r.Status == http.StatusUnprocessableEntity):
 		return rejection(r)
+	case r.Status == http.StatusNotFound && e.Page != nil && e.Page.Read.Pages > 0:
+		return failure("the API returned 404; check request.paging")
 	case !isSuccess(r.Status):
 		return statusFailure(r.Status, false)
 	case e.Role == Download:

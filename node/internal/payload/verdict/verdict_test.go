@@ -35,7 +35,8 @@ func check(t *testing.T, role verdict.Role, examples map[string]example) {
 	for name, c := range examples {
 		c.expect.Role = role
 		v := verdict.Judge(c.response(), c.expect)
-		got := fmt.Sprintf("%s: %s | cause=%s repeatable=%t empty=%t usable=%t", v.Reason, v.Quote, v.Cause, v.Repeatable, v.Empty, v.Reason == "")
+		got := fmt.Sprintf("%s: %s | cause=%s repeatable=%t empty=%t usable=%t doubt=%s",
+			v.Reason, v.Quote, v.Cause, v.Repeatable, v.Empty, v.Reason == "", v.Doubt)
 		if state, part, _ := strings.Cut(c.want, " "); string(v.State) != state || !strings.Contains(got, part) {
 			t.Errorf("%s: got %s %s; want %s", name, v.State, got, c.want)
 		}
@@ -126,7 +127,7 @@ var lists = map[string]example{
 	"list of errors":      {body: `{"errors":[{"message":"jam"}]}`, expect: at("errors"), want: "complete"},
 	"record with error":   {body: `{"id":1,"error":"jam","success":false,"tags":["a"]}`, want: "complete"},
 	"summary":             {body: `{"items":[1],"failed":1}`, expect: items, want: "complete"},
-	"summary, mirror":     {body: `{"items":[1],"failed":1}`, expect: mirrored, want: "partial mirror"},
+	"summary, mirror":     {body: `{"items":[1],"failed":1}`, expect: mirrored, want: "partial usable=true doubt=the API reported that a part"},
 
 	"WooCommerce":      {body: `[1]`, headers: "x-wp-total: 10\nx-wp-totalpages: 2", want: "partial x-wp-total is 10"},
 	"only pages":       {body: `[1]`, headers: "x-wp-totalpages: 2", want: "partial x-wp-totalpages is 2"},

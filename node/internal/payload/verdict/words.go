@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -61,6 +62,10 @@ var (
 	fillerWords = namesOf("x is has was are of all the overall full odata opensearch api search set size " +
 		"page pages paging pagination last limit max transfer token key id url uri link href offset start index position")
 
+	// qualifierWords make a count uncertain, but give it no other subject.
+	qualifierWords = namesOf("estimated estimate approx approximate approximately expected exact actual remaining left")
+	// facetWords name an object whose keys are values of the records.
+	facetWords = namesOf("facet facets aggregation aggregations aggs buckets histogram breakdown distribution by")
 	// optionWords name a setting of the request, which the response repeats.
 	optionWords = namesOf("allow allowed accept include enable enabled support supports supported show track")
 	// measureWords name an amount, a timing, a page size or an allowance.
@@ -82,6 +87,7 @@ func meaningOf(name words, value any, list names) (m meaning, isCertain bool) {
 	isFlag = isFlag || is(value, "true") || is(value, "false")
 	switch {
 	case name.has(optionWords):
+	case !isFlag && name.contains("count", "cnt", "total") && name.has(partialWords): // such as partial_count
 	case name.has(partialWords):
 		return partialIfTrue, isCertain
 	case name.has(moreWords) || isFlag && name.contains("next"):
@@ -104,7 +110,7 @@ func meaningOf(name words, value any, list names) (m meaning, isCertain bool) {
 func countMeaning(name words, list names) meaning {
 	hasSubject := name.has(listWords) || name.has(list)
 	switch {
-	case name.has(measureWords), hasSubject && name.contains("page"):
+	case name.has(measureWords), hasSubject && name.contains("page"), hasOtherSubject(name, list):
 	case name.contains("remaining", "left"):
 		return remainingCount
 	case name.contains("pages"), name.contains("page") && name.contains("total", "count", "last"):
@@ -113,6 +119,21 @@ func countMeaning(name words, list names) meaning {
 		return recordTotal
 	}
 	return unrelated
+}
+
+// hasOtherSubject reports whether a count is of something other than the list, as unread_count is. If the list has
+// a generic name such as data, a total of some things can be its own.
+func hasOtherSubject(name words, list names) bool {
+	subject := slices.DeleteFunc(slices.Clone(name), func(word string) bool {
+		isSingular := list[word+"s"] || list[word+"es"] || list[strings.TrimSuffix(word, "y")+"ies"]
+		return isSingular || words{word}.only(totalWords, numberWords, listWords, fillerWords, qualifierWords, list)
+	})
+	if len(subject) == 0 {
+		return false
+	}
+	isGeneric := words(slices.Collect(maps.Keys(list))).only(listWords, wrapperWords)
+	isTotalOfThings := name.contains("total") && strings.HasSuffix(subject[len(subject)-1], "s")
+	return !isGeneric || !isTotalOfThings
 }
 
 var (

@@ -31,6 +31,7 @@ type absentRows struct {
 	MaxRemoved *int64   `json:"maxRemoved"` // in percent
 	Examples   []string `json:"examples"`
 	Digest     string   `json:"digest"` // of their keys
+	Doubt      string   `json:"doubt"`  // an uncertain sign that the input lacks records, so any removal needs a confirmation
 
 	// The first keys that match no row, of the records that the table has accepted, and of the others.
 	Written   *unmatchedKey `json:"written"`
@@ -89,6 +90,8 @@ func (s *mirrorState) needsConfirmation(t absentRows) bool {
 	switch {
 	case s.Latest.isConfirmed(t):
 		return false
+	case t.Doubt != "":
+		return t.Absent > 0
 	case t.MaxRemoved != nil:
 		return exceeds(*t.MaxRemoved)
 	}

@@ -44,7 +44,7 @@ func (l *Ledger) checkRemoval(ctx context.Context, a *attempt, e evidence) (bool
 		return false, nil
 	case v.ask != nil:
 		a.control.NoteFinal()
-		return false, service.Errorf(http.StatusConflict, integrations.CodeRemovalUnconfirmed, "%s", describeQuestion(asked))
+		return false, service.Errorf(http.StatusConflict, integrations.CodeRemovalUnconfirmed, "%s", describeQuestion(asked, v.ask.Doubt))
 	}
 	if _, err := l.cfg.Leases.RenewLease(ctx, a.mirror.lease, mirrorTTL); err != nil || v.overtaken {
 		return false, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "another run may have written the mirrored table meanwhile, so no rows were removed; the run will be retried")
@@ -85,7 +85,11 @@ func (l *Ledger) newQuestion(a *attempt, s *mirrorState, t absentRows, reason st
 	return q
 }
 
-func describeQuestion(r integrations.Removal) string {
+func describeQuestion(r integrations.Removal, doubt string) string {
+	if doubt != "" {
+		return fmt.Sprintf("the input lacks %d of the %d rows of the table %s, and may be incomplete (%s); its records are written, but no row was removed; check request.paging, and confirm or decline the removal in To do (signalbox todo)",
+			r.Absent, r.Rows, r.Table, textlimit.Bytes(doubt, maxExampleBytes))
+	}
 	return fmt.Sprintf("the input lacks %d of the %d rows of the table %s, which exceeds max_removed; its records are written, but no row was removed; confirm or decline the removal in To do (signalbox todo)",
 		r.Absent, r.Rows, r.Table)
 }

@@ -6,7 +6,7 @@ import { splitParams } from "./requests";
 import type { Selection } from "./selection";
 import type { Batch, Data, Meta, RunInfo, Source } from "./types";
 import { unpack } from "./unpack";
-import { apiFailure, judge, repeating } from "./verdict";
+import { apiFailure, judge, noteDoubt, repeating } from "./verdict";
 
 /** The settings of a request whose response is a file. */
 export interface DownloadOptions extends MessageOptions, Selection {
@@ -49,10 +49,11 @@ function fetchFile(run: RunInfo, options: DownloadOptions): { file: Blob; respon
   const response = run.ctx.conn.http(connection).request({ path, ...splitParams(path, params?.(run.meta, run.ctx)), as: "blob" });
   const { status, headers, unframed } = response;
   const blob = contentOf(connection, response);
-  const { empty = false } = judge(connection, { status, headers, unframed, blob }, {
+  const { empty = false, doubt } = judge(connection, { status, headers, unframed, blob }, {
     role: "download", records, mirror: run.mirrors, allowPartial,
     file: { format, path, extensions, unpacked: options.entries !== undefined, fixedLength: options.recordLength !== undefined },
   });
+  noteDoubt(run, doubt);
   const isParsed = format !== "bytes" || options.probe === true;
   const charset = isParsed ? charsetOf(run, blob) : undefined;
   const type = isParsed ? blob.type.replace(/;.*/s, "") + (charset === undefined ? "" : `; charset=${charset}`) : blob.type;

@@ -332,7 +332,7 @@ export class Mirror {
 
   /** Reports the absent rows of one connection's tables to the node. It returns their numbers if they may be removed. */
   private check(tx: SqlExecutor, tables: Table[], comparison: Comparison | undefined): number[] | undefined {
-    const found = tables.map(({ keys, writes }) => keys.findAbsent(tx, writes, comparison));
+    const found = tables.map(({ keys, writes }) => ({ ...keys.findAbsent(tx, writes, comparison), doubt: this.run.doubts?.[0] }));
     for (const [i, table] of tables.entries()) {
       const owners = comparison ? this.conflictingOwners(tx, table, found[i]!.absent) : [];
       if (!table.rewritable || table.hasUnmapped) comparison?.forget(owners);

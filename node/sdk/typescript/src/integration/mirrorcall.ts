@@ -18,6 +18,8 @@ export interface AbsentRows {
   maxRemoved: number | undefined;
   examples: string[];
   digest: string;
+  /** An uncertain sign that the input lacks records. */
+  doubt?: string | undefined;
   /** Among the records that the table has accepted, now or earlier. */
   written: UnmatchedKey | undefined;
   unwritten: UnmatchedKey | undefined;

@@ -4,7 +4,7 @@ import { PageOverlap } from "./pageoverlap";
 import { prefetch } from "./prefetch";
 import { bodyOf, type GetOptions, readRecords, type ResponsePath, splitParams, valuesAt } from "./requests";
 import type { Data, Meta, RunInfo, Source } from "./types";
-import { apiFailure, type Progress, repeating, type Verdict } from "./verdict";
+import { apiFailure, noteDoubt, type Progress, repeating, type Verdict } from "./verdict";
 
 /** How to request the next page. */
 export interface Paging {
@@ -47,6 +47,8 @@ class Pager {
   #read: Progress = { records: 0, pages: 0 };
   /** The evidence of further records in the last page that was counted. */
   #more: string | undefined;
+  /** Of the last page that was counted or empty. */
+  #doubt: string | undefined;
 
   constructor(run: RunInfo, options: PagesOptions, paging: Paging, request: HttpRequest) {
     const { sizeParam, size } = paging;
@@ -61,6 +63,7 @@ class Pager {
   *all(): Iterable<Data[]> {
     yield* this.#isNumbered ? this.#numbered() : this.#linked();
     this.#requireStable(this.#overlap.repeatedKey);
+    noteDoubt(this.#run, this.#doubt);
   }
 
   get #isNumbered(): boolean {
@@ -165,14 +168,24 @@ class Pager {
 
   /** Returns the next page, or its status if that is one of `endStatuses`. */
   #get(request: HttpRequest, endStatuses: readonly number[] = []): Page | number {
+    const { connection } = this.#options;
+    try {
+      return repeating(connection, () => this.#load(request, endStatuses));
+    } catch (error) {
+      if (this.#count > 0 && ServiceError.is(error)) error.message += ` (page ${this.#count + 1})`;
+      throw error;
+    }
+  }
+
+  #load(request: HttpRequest, endStatuses: readonly number[]): Page | number {
     const { start = 0 } = this.#paging;
-    return repeating(this.#options.connection, () => {
-      const response = this.#send(request);
-      if (endStatuses.includes(response.status)) return response.status;
-      const body = bodyOf(this.#options, response);
-      const page = { numbered: this.#isNumbered, knowsNext: this.#count > 0 || this.#nextIn(body) !== undefined, skips: start > 1, read: this.#read };
-      return { body, ...readRecords(this.#options, response, body, { role: "source", mirror: this.#run.mirrors, page }) };
-    });
+    const response = this.#send(request);
+    if (endStatuses.includes(response.status)) return response.status;
+    const body = bodyOf(this.#options, response);
+    const page = { numbered: this.#isNumbered, knowsNext: this.#count > 0 || this.#nextIn(body) !== undefined, skips: start > 1, read: this.#read };
+    const { records, verdict } = readRecords(this.#options, response, body, { role: "source", mirror: this.#run.mirrors, page });
+    if (records.length === 0) this.#doubt = verdict.doubt;
+    return { body, records, verdict };
   }
 
   #at(position: string | number): HttpRequest {
@@ -220,14 +233,17 @@ class Pager {
     this.#checkOverlap(page);
     this.#read = verdict.read ?? this.#read;
     this.#more = verdict.more;
+    this.#doubt = verdict.doubt;
     if (++this.#count <= maxPages) return records;
     throw new ServiceError("too_large", `${this.#options.connection}: the API has more than ${maxPages} pages; raise paging.max_pages or paging.size`, 413);
   }
 }
 
-function onlyPage({ ctx, mirrors }: RunInfo, options: PagesOptions, request: HttpRequest): Data[] {
-  const response = ctx.conn.http(options.connection).request(request);
-  return readRecords(options, response, bodyOf(options, response), { role: "source", mirror: mirrors }).records;
+function onlyPage(run: RunInfo, options: PagesOptions, request: HttpRequest): Data[] {
+  const response = run.ctx.conn.http(options.connection).request(request);
+  const { records, verdict } = readRecords(options, response, bodyOf(options, response), { role: "source", mirror: run.mirrors });
+  noteDoubt(run, verdict.doubt);
+  return records;
 }
 
 /** Reads the records of a GET request, from all its pages. */

@@ -376,7 +376,7 @@ export function run(ctx: Ctx, input: unknown, integration: Integration): Counts 
   const meta = resend ? (resend.state as ResendState).meta : metaOf(ctx, input, begun.run, begun.time);
   if (preview && !resend) Object.assign(meta, preview.meta);
   const allowEmpty = integration.onEmpty === "skip" || integration.onEmpty === "write";
-  const info: RunInfo = { ctx, meta, allowEmpty, mirrors: plan.mirrors, mirrorKeys: plan.mirrorKeys, records: new Records(), preview: Boolean(preview), omissions: [], remembers: begun.remembers, ...(resend && { resend: shortID(begun.run) }) };
+  const info: RunInfo = { ctx, meta, allowEmpty, mirrors: plan.mirrors, mirrorKeys: plan.mirrorKeys, records: new Records(), preview: Boolean(preview), omissions: [], doubts: [], remembers: begun.remembers, ...(resend && { resend: shortID(begun.run) }) };
   try {
     if (begun.rehearsal) return rehearse({ ...info, rehearsal: true }, integration, input);
     if (!preview) return new Attempt(info, integration, plan, begun).run(input);

@@ -60,6 +60,8 @@ export interface RunInfo {
   readonly consumes?: boolean;
   /** A target mirrors a table, so the input must be complete. */
   readonly mirrors?: boolean;
+  /** The source's uncertain signs that records are missing. A mirror then asks before it removes rows. */
+  readonly doubts?: string[];
   /** The keys of the mirrored tables that need no step, so that a source can compute them. */
   readonly mirrorKeys?: readonly Mirroring["keys"][];
   /** The open transaction of the job's query. Other statements on its connection must use it. */

@@ -3,7 +3,7 @@ import { type HttpResponse, ServiceError } from "@signalbox/sdk";
 import { shown } from "./confidential";
 import { Invalid, Unconfirmed } from "./errors";
 import { judgeResponse, reportRejectedLogin, reportThrottling } from "./node";
-import type { Data } from "./types";
+import type { Data, RunInfo } from "./types";
 
 /** The delay before the next attempt after a throttled request whose response names none, in seconds. */
 const defaultPause = 10;
@@ -43,6 +43,7 @@ export interface Verdict {
   repeatable?: boolean;
   pause?: number;
   document?: string;
+  doubt?: string;
   empty?: boolean;
   more?: string;
   link?: string;
@@ -72,6 +73,11 @@ export function judge(connection: string, response: Judged, expected: Expectatio
   const error = errorOf(connection, verdict);
   if (verdict.repeatable) repeatable.set(error, verdict);
   throw error;
+}
+
+/** Passes the doubt about the last response of a source to the run's mirrors. */
+export function noteDoubt(run: RunInfo, doubt: string | undefined): void {
+  if (doubt !== undefined) run.doubts?.push(doubt);
 }
 
 /** Repeats a request that `judge` fails after each pause that the connection waits for, and once with a new access token. */

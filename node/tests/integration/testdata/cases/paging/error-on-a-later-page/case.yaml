@@ -5,4 +5,4 @@ runs:
   - replies:
       - {request: "GET /items?page=1&shop=a%26b", body: '{"items":[{"id":0,"total":5},{"id":1,"total":5}],"meta":{"total":5}}'}
       - {request: "GET /items?page=2&shop=a%26b", body: '{"items":[],"error":"export failed"}'}
-    error: "export failed"
+    error: [export failed, (page 2)]
