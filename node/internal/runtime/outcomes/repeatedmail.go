@@ -110,9 +110,20 @@ func errMailUnchecked(err error) error {
 	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "cannot check whether an earlier attempt has sent the mail: %v", err)
 }
 
+// isAmong reports whether an earlier mail has the same subject at the same position.
+func (o mailOrigin) isAmong(earlier map[string]odb.Once) bool {
+	for _, record := range earlier {
+		if mailDetailsOf(record).Mail.Origin == o {
+			return true
+		}
+	}
+	return false
+}
+
 // match returns the unconfirmed or settled mail that a mail with other content may repeat. A confirmed one never
 // matches. If an operator must say whether a settled mail is the same, isCertain is false.
 func (o mailOrigin) match(earlier map[string]odb.Once) (found odb.Once, isCertain bool) {
+	hasCounterpart := o.isAmong(earlier) // then it must not use up the question about a mail at another position
 	for _, key := range slices.Sorted(maps.Keys(earlier)) {
 		record := earlier[key]
 		m := mailDetailsOf(record).Mail
@@ -121,7 +132,7 @@ func (o mailOrigin) match(earlier map[string]odb.Once) (found odb.Once, isCertai
 		}
 		isOpen := record.State == odb.OnceBegun || record.State == odb.OnceLost
 		hasPosition := m.Origin.Position == o.Position
-		isSimilar := hasPosition || m.Origin.Subject == o.Subject
+		isSimilar := hasPosition || m.Origin.Subject == o.Subject && !hasCounterpart
 		switch {
 		case m.Asked && hasPosition:
 			return record, true

@@ -120,6 +120,18 @@ func TestMailThatResemblesAnUnconfirmedOneIsHeld(t *testing.T) {
 	listLost(t, b.ledger, 0)
 }
 
+func TestSettledMailIsFoundAmongMailsWithItsSubject(t *testing.T) {
+	b := newInbox(t)
+	b.deliver("").mail("a1", confirmed).mail("b1", unconfirmed).end(true)
+	b.settle()
+	b.deliver("").mail("a2", confirmed).mail("b2", confirmed).end(true)
+	b.want("[a1 b1 a2]")
+	b.settle()
+	b.deliver("").mail("a3", confirmed).mail("b3", confirmed).mail("c3", confirmed).end(false)
+	b.want("[a1 b1 a2 a3 c3]")
+	listLost(t, b.ledger, 0)
+}
+
 func TestServiceRetriesAFailedMail(t *testing.T) {
 	b := newInbox(t)
 	b.deliver("").mail("a", service.WriteNotExecuted, confirmed).mail("b", unconfirmed, confirmed, confirmed).mail("c", confirmed, confirmed).end(true)
