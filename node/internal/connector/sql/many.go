@@ -23,7 +23,7 @@ type manyArgs struct {
 	Transaction string          `json:"transaction"`
 	Table       *targetTable    `json:"table"`
 	Records     []int           `json:"records" help:"The number of rows of each record. With it, a record whose values the database rejects is skipped and reported."`
-	Limits      []paramLimit    `json:"limits" help:"A row that one of these columns would round is an invalid argument."`
+	Limits      []paramLimit    `json:"limits" help:"A row that one of these columns would round or could misread is an invalid argument."`
 }
 
 // Session implements [connector.Continued].

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 
@@ -13,6 +14,7 @@ type paramLimit struct {
 	Column    string            `json:"column" required:"true"`
 	Type      string            `json:"type" required:"true"`
 	Precision convert.Precision `json:"precision" required:"true"`
+	Notation  convert.Notation  `json:"notation"`
 }
 
 // checkLimits returns the error of a row that a column would change.
@@ -23,7 +25,7 @@ func checkLimits(limits []paramLimit, params paramColumns, rows paramRows) error
 			return fmt.Errorf("the statement does not use the parameter %.100q", limit.Parameter)
 		}
 		for i := range rows.count {
-			if loss := limit.Precision.Loss(limitedText(rows.row(i)[place])); loss != "" {
+			if loss := limit.loss(rows.row(i)[place]); loss != "" {
 				return &rowError{i, fmt.Errorf("the column %s has the type %s, which would %s", limit.Column, limit.Type, loss)}
 			}
 		}
@@ -31,15 +33,15 @@ func checkLimits(limits []paramLimit, params paramColumns, rows paramRows) error
 	return nil
 }
 
-// limitedText returns the text of a string or a number, and "" for any other value.
-func limitedText(value any) string {
+// loss returns what the column would do to a string or a number, or "". Only a string has a notation.
+func (l *paramLimit) loss(value any) string {
 	switch v := value.(type) {
 	case string:
-		return v
+		return cmp.Or(l.Precision.Guess(v, l.Notation), l.Precision.Loss(v))
 	case decimal:
-		return string(v)
+		return l.Precision.Loss(string(v))
 	case int64:
-		return strconv.FormatInt(v, 10)
+		return l.Precision.Loss(strconv.FormatInt(v, 10))
 	}
 	return ""
 }

@@ -1,11 +1,14 @@
 package generate
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/payload/convert"
 	filenotation "signalbox.internal/node/internal/payload/notation"
 	"signalbox.internal/node/internal/runtime/columns"
 )
@@ -170,6 +173,36 @@ func (g *generator) requireColumnType(at string, o operand) {
 			g.fail(at, "column_type_required", "path", path)
 		}
 	}
+}
+
+var dayAfterYear = regexp.MustCompile(`(?i)^y+\W*d`)
+
+// noteUntyped records and returns the notation of text that goes unconverted into a column of an unknown type.
+func (g *generator) noteUntyped(t *target, f field, o operand) (n convert.Notation) {
+	if t.SQL == nil || t.SQL.Create || f.Declared != "" || cmp.Or(f.Type, "text") != "text" {
+		return n
+	}
+	mark, pattern := o.read, o.read
+	if o.read == "" && g.hasSourceText(o) {
+		mark, pattern = g.m.Source.Decimal, g.m.Source.DateFormat
+	}
+	n = convert.Notation{Comma: mark == "comma" && !o.computed, DayFirst: dayAfterYear.MatchString(pattern)}
+	var code object
+	code.option("comma", n.Comma)
+	code.option("dayFirst", n.DayFirst)
+	if code != nil {
+		t.notations.set(f.path[0].Name, code.String())
+	}
+	return n
+}
+
+// hasSourceText reports whether an operand can be text in the source's notation. A database returns its decimals as
+// text too, so its column must be listed as text.
+func (g *generator) hasSourceText(o operand) bool {
+	isText := func(field fieldText) bool {
+		return slices.ContainsFunc(g.m.Source.Fields, func(f model.SourceField) bool { return f.Path == field.path.String() && f.Type == "text" })
+	}
+	return o.notation&fromSource != 0 && (!readsDatabase(g.m.Source) || slices.ContainsFunc(o.fields, isText))
 }
 
 // setNumbers lists the columns of a query that are read with a decimal comma, so that the numeric ones arrive as numbers.

@@ -21,7 +21,7 @@ func keyRemedy(f field) string {
 	case isNumber(typ):
 		return "set the type of " + name + " to text"
 	case typ == "text" && !f.Exact:
-		return "set exact on " + name
+		return "set exact on " + name + " if the keys differ only in surrounding spaces"
 	}
 	return ""
 }

@@ -243,6 +243,7 @@ func (g *generator) withStates(s scope, f field, code string, results stateResul
 func (g *generator) convertedField(s scope, t *target, f field, o operand, context columns.Context) string {
 	results := g.resultsOf(t, f)
 	context.OmitsEmpty = results != (stateResults{})
+	context.MarksNumbers = g.noteUntyped(t, f, o).Comma
 	return g.withStates(s, f, g.converter(f.at+".value", o, f.Field, context)+"("+o.code+")", results)
 }
 

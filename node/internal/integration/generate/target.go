@@ -19,6 +19,9 @@ type target struct {
 	each    loop
 	patch   *hl7Patch // instead of fields, if its results are HL7 messages
 
+	table     object // the options of toTable
+	notations object // of its untyped columns, which only the mapping shows
+
 	// envelope, if set, adds the address to the content of a result.
 	envelope func(s scope, content string) string
 	// combined means that the content is the array of all rows of a record.
@@ -54,6 +57,10 @@ func (g *generator) targets() (codes []string) {
 		o.option("conditional", t.When != nil)
 		o.option("otherwise", t.Otherwise)
 		o.set("map", g.inParts(t, g.mapFunction(t)))
+		if t.notations != nil {
+			t.table.set("notations", t.notations.String())
+			writer = g.call("toTable", t.table.String())
+		}
 		o.set("writer", writer)
 		g.checkResponseSettings(t)
 		g.setSourceKeys(t, &o)

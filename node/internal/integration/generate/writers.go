@@ -55,6 +55,7 @@ func (g *generator) tableWriter(t *target, o object) string {
 		g.replaceByKey(t, key)
 	}
 	g.dependOn("ctx.conn.sql", t.Connection)
+	t.table = o
 	return g.call("toTable", o.String())
 }
 

@@ -7,12 +7,14 @@ import (
 )
 
 // Precision is what a column stores of a number or a time. A database discards the rest without an error.
-// It checks values that were not converted for their column, so it leaves text that it cannot read to the database.
+// It checks values that were not converted for their column.
 type Precision struct {
 	Kind  string `json:"kind" required:"true" help:"number, date, time or datetime."`
 	Scale *int   `json:"scale,omitempty" help:"The decimal places of a number or a second."`
 	Bits  int    `json:"bits,omitempty" help:"The size of a floating-point number."`
 	Int64 bool   `json:"int64,omitempty" help:"64-bit integers are exact despite bits."`
+
+	Driver string `json:"driver,omitempty" help:"The database that reads the text."`
 }
 
 // Loss returns what the column would do to a value and how to avoid that, or "". It allocates nothing for usual values.

@@ -16,7 +16,10 @@ var (
 const maxCitedValues = 20
 
 func toText(o *options) Function {
-	return converter(o, func(word string, _ Kind) (Value, error) {
+	return converter(o, func(word string, origin Kind) (Value, error) {
+		if o.As == "number" && origin != Text && mayHaveThousands(word) && !strings.HasSuffix(word, "0") {
+			return Value{Literal, word}, o.checkSize(word)
+		}
 		result, err := o.checkText(word)
 		return text(result), err
 	})

@@ -31,6 +31,8 @@ type Context struct {
 	Output Output
 	// OmitsEmpty makes an empty value undefined in any output.
 	OmitsEmpty bool
+	// MarksNumbers lets a table tell the number 1.125 from text with a thousands separator.
+	MarksNumbers bool
 }
 
 // Conversion is a call of one of the SDK's converter factories.
@@ -99,6 +101,9 @@ func Convert(f model.Field, in Context) Conversion {
 	default:
 		if f.Type == "json" && (f.Quoted || in.Output == Row || in.Output == Cell) {
 			c.set("as", "text")
+		}
+		if in.MarksNumbers {
+			c.set("as", "number")
 		}
 		c.set("exact", f.Exact && f.Type != "json" && s.kind == "" && s.values == nil)
 		c.set("kind", s.kind)

@@ -2,8 +2,14 @@ package columns
 
 import "signalbox.internal/node/internal/payload/convert"
 
-// PrecisionOf returns what a column type stores of a value, and false if it reports every loss as an error.
+// PrecisionOf returns what a column type stores of a value, and false unless that is a number or a time.
 func PrecisionOf(driver, declared string) (convert.Precision, bool) {
+	p, ok := precisionOf(driver, declared)
+	p.Driver = driver
+	return p, ok
+}
+
+func precisionOf(driver, declared string) (convert.Precision, bool) {
 	const singleDigits = 7
 	s := storageOf(driver, declared)
 	isInteger := s.fieldType == "integer" || s.fieldType == "boolean" && s.max != ""
@@ -19,7 +25,7 @@ func PrecisionOf(driver, declared string) (convert.Precision, bool) {
 		} else if s.digits > 0 {
 			p.Bits = 32
 		}
-		return p, p.Scale != nil || p.Bits != 0
+		return p, true
 	}
 	return convert.Precision{Kind: s.fieldType, Scale: s.scale}, s.fieldType == "date" || s.scale != nil
 }

@@ -53,7 +53,7 @@ export interface Arguments {
     transaction?: string | undefined;
     table?: { schema?: string | undefined; name: string; columns: readonly string[]; key?: readonly string[] | undefined } | undefined;
     records?: readonly number[] | undefined;
-    limits?: readonly { parameter: string; column: string; type: string; precision: { kind: string; scale?: number | undefined; bits?: number | undefined; int64?: boolean | undefined } }[] | undefined;
+    limits?: readonly { parameter: string; column: string; type: string; precision: { kind: string; scale?: number | undefined; bits?: number | undefined; int64?: boolean | undefined; driver?: string | undefined }; notation?: { comma?: boolean | undefined; dayFirst?: boolean | undefined } | undefined }[] | undefined;
   };
   "sql.fetch": {
     connection: string;

@@ -28,6 +28,8 @@ export interface TextOptions extends FieldOptions {
   values?: readonly string[];
   /** set is a list of `values` with commas. affinity is a SQLite column that converts numeric text to a number. */
   kind?: "uuid" | "bits" | "set" | "affinity";
+  /** A number that resembles text with a thousands separator, such as 1.125, stays a number. */
+  as?: "number";
 }
 
 export interface BooleanOptions extends FieldOptions {
@@ -108,7 +110,7 @@ export const toDateTime = (label: string, options: DateOptions = {}): Converter 
 export const withComma = pure((value: unknown, isPlain = false): unknown =>
   (isPlain || typeof value === "number" || isLongNumber(value) ? text(value)?.replace(".", ",") : value));
 
-export interface JsonOptions extends TextOptions {
+export interface JsonOptions extends Omit<TextOptions, "as"> {
   /** Returns the JSON text instead of the value. */
   as?: "text";
 }
@@ -124,11 +126,12 @@ function embedded(word: string): unknown {
 
 /** Accepts any value. Text that is a JSON object or array is parsed, and other text is a JSON string. */
 export function toJson(label: string, { default: fallback, ...options }: JsonOptions = {}): Converter {
-  const asText = toText(label, options);
+  const { as, ...textOptions } = options;
+  const asText = toText(label, textOptions);
   return pure((value: unknown) => {
     const given = (typeof value === "string" ? value.trim() || undefined : isNil(value) ? undefined : value) ?? fallback;
     if (given === undefined) return asText(given);
     const result = typeof given === "string" ? embedded(given) : given;
-    return options.as ? asText(JSON.stringify(result)) : result;
+    return as ? asText(JSON.stringify(result)) : result;
   });
 }

@@ -111,7 +111,7 @@ export class Statements {
     return { table: { schema, name: table, columns: this.#columns.map(({ name }) => name), key: key.map(({ name }) => name) } };
   }
 
-  /** Returns the options that let the node reject a row which one of the columns would round. */
+  /** Returns the options that let the node reject a row which one of the columns would round or could misread. */
   limiting(all: readonly ColumnLimit[] = []): ExecManyOptions {
     const limits = this.#columns.flatMap((c) => all.filter(({ column }) => column === c.name).map((limit) => ({ ...limit, parameter: this.#parameter(c) })));
     return limits.length === 0 ? {} : { limits };

@@ -8,7 +8,7 @@ import { type Intent, withIntent } from "./intent";
 import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable, isFakeDatabase, type TableVerdict } from "./node";
 import { checkNoNul, describeValues, detailsOf, isUnrepresentable } from "./refusal";
-import { Statements, type TableColumn, type TableName } from "./statements";
+import { type ColumnLimit, Statements, type TableColumn, type TableName } from "./statements";
 import { noOmissions, type Omissions, omissionsOf } from "./tablecatalog";
 import { engineReachOf } from "./tableengines";
 import { inKeyOrder, type KeyedTable, keyText, type Plan, requireUniqueKeys, type Tx, type Write } from "./tablekeys";
@@ -17,6 +17,8 @@ import type { Data, EngineReach, RunInfo, Writer } from "./types";
 
 /** The settings of a table target. */
 export interface TableOptions extends TableName {
+  /** By column, the notation of unconverted text that a database would misread. */
+  notations?: Record<string, ColumnLimit["notation"]>;
   mode: "insert" | "upsert" | "update" | "replace" | "mirror";
   /** Required in the mode mirror. */
   mirror?: MirrorOptions;
@@ -205,9 +207,11 @@ function engineReach(options: TableOptions, run: RunInfo): EngineReach {
 function requireSuitableTable(options: TableOptions): TableVerdict {
   const { connection, driver, schema, table, columns, key } = options;
   const types = columns.filter(({ clock }) => clock !== true).map(({ name, assumed = "" }) => [name, assumed]);
+  const notations = new Map(Object.entries(options.notations ?? {}));
   const unique = driver === "mysql" && upserts(options) ? key : undefined;
   const verdict = checkTable({ connection, driver, schema, table, assumed: Object.fromEntries(types), unique });
   if (verdict.reason !== undefined) throw new Invalid(verdict.reason);
+  for (const limit of verdict.limits ?? []) limit.notation = notations.get(limit.column);
   return verdict;
 }
 
