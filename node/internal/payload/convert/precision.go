@@ -24,7 +24,7 @@ func (p Precision) Loss(word string) string {
 	}
 	clock, fraction := clockIn(word)
 	switch {
-	case p.Kind == "date" && !(isZero(clock) && isZero(fraction)):
+	case p.Kind == "date" && (!isZero(clock) || !isZero(fraction)):
 		return "remove the time; remove it with the function date_part, or change the column's type"
 	case p.Kind == "time" && strings.IndexByte(word, '-') == len("yyyy"):
 		return "remove the date; remove it with the function format_date, or change the column's type"
