@@ -184,7 +184,9 @@ type Resend struct {
 	DryRun  bool          `json:"dry_run,omitempty" jsonschema:"list the messages without sending them"`
 
 	SkipResolved bool `json:"skip_resolved,omitempty" jsonschema:"skip resolved messages in ids instead of resending them; a query always omits them"`
-	SkipOutdated bool `json:"skip_outdated,omitempty" jsonschema:"hold back the records of an integration whose key later input has written, or may have written; their message stays unresolved"`
+
+	OverwriteNewer bool `json:"overwrite_newer,omitempty" jsonschema:"also send the records of an integration whose key later input has written, or may have written. By default, they are held back, and their message stays unresolved"`
+	SkipOutdated   bool `json:"skip_outdated,omitempty" jsonschema:"hold back such records; this is the default"`
 
 	Input *string `json:"input,omitempty" jsonschema:"corrected input of the one failed message in ids, in the format of its editable input; at most 256 KiB. Requires the role that can read message content"`
 	Edit  bool    `json:"edit,omitempty" jsonschema:"with dry_run: return the editable input of the one failed message in ids. Requires the role that can read message content"`
@@ -212,7 +214,7 @@ type Resent struct {
 
 	Outdated      int  `json:"outdated,omitempty" jsonschema:"number of its records whose key later input has written, or may have written"`
 	MayBeOutdated bool `json:"may_be_outdated,omitempty" jsonschema:"later input has written records, but their keys were not compared: this is a dry run, or they are not known"`
-	Held          bool `json:"held,omitempty" jsonschema:"skip_outdated has held back its outdated records; a resend without it delivers them"`
+	Held          bool `json:"held,omitempty" jsonschema:"its outdated records were held back; discard the message, or resend it with overwrite_newer"`
 
 	Message *Message `json:"message,omitempty" jsonschema:"the original message; only in a dry run"`
 

@@ -17,7 +17,8 @@ import (
 )
 
 func newCorrect(a *app) *cobra.Command {
-	file, skipOutdated, yes := "", false, false
+	var file string
+	var outdated outdatedFlags
 	cmd := &cobra.Command{
 		Use: "correct ID", Short: "Edit the input of a failed message and resend it",
 		Long: `Without --input, prints the message's editable input and changes nothing. Save
@@ -28,9 +29,8 @@ message with redacted fields cannot be corrected. The new attempt retains the
 original and the corrected input; signalbox messages show prints both. The audit
 log records who corrected which message, without the content.
 
-If later input has written the key of an integration's record, the command
-prints a warning. On a terminal, it asks first if that may be the case. With
---skip-outdated, it holds the record back instead.`,
+If later input has written the key of an integration's record, the record is held
+back, unless you pass --overwrite-newer.`,
 		Example: `  signalbox messages correct 1k2m3n4p5q6r-a1b2c3 > order.json
   signalbox messages correct 1k2m3n4p5q6r-a1b2c3 --input order.json`,
 		Args: command.Args(1, 1, "ID"),
@@ -42,11 +42,9 @@ prints a warning. On a terminal, it asks first if that may be the case. With
 			if err != nil {
 				return err
 			}
-			in := client.Resend{IDs: given, Key: odb.NewID(), Input: &input, SkipOutdated: skipOutdated}
-			if !yes && !skipOutdated && command.IsTerminal(a.Env.Stdin) {
-				if err := a.confirmCorrection(ctx, c, in); err != nil {
-					return err
-				}
+			in := client.Resend{IDs: given, Key: odb.NewID(), Input: &input}
+			if err := outdated.apply(&in); err != nil {
+				return err
 			}
 			out, err := c.Resend(ctx, in)
 			if err != nil {
@@ -59,23 +57,9 @@ prints a warning. On a terminal, it asks first if that may be the case. With
 		}),
 	}
 	cmd.Flags().StringVar(&file, "input", "", "resend with the content of this `FILE`; - reads standard input")
-	cmd.Flags().BoolVar(&skipOutdated, "skip-outdated", false, skipOutdatedHelp)
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "resend without asking for confirmation")
+	outdated.register(cmd)
+	cmd.Flags().BoolP("yes", "y", false, "has no effect, because the command asks no question")
 	return cmd
-}
-
-// confirmCorrection asks before a correction may overwrite newer values.
-func (a *app) confirmCorrection(ctx context.Context, c *client.Client, in client.Resend) error {
-	in.DryRun = true
-	preview, err := c.Resend(ctx, in)
-	if err != nil {
-		return fmt.Errorf("check the correction: %w", err)
-	}
-	if len(preview.Items) != 1 || !mayOverwrite(in, preview.Items[0]) {
-		return nil
-	}
-	a.Warn("%s: %s", screen.Clean(preview.Items[0].ID), screen.Clean(preview.Items[0].Warning))
-	return a.Confirm("send the correction")
 }
 
 func (a *app) printEditable(ctx context.Context, c *client.Client, ids []string) error {

@@ -23,15 +23,13 @@ The service receives the original file, path parameters, query and headers,
 without credentials. A successful resend resolves the message and moves its file
 out of the failed folder. If you pass the ID of a resolved message, it is
 processed again with a warning; on a terminal, the command asks for confirmation
-first. The same applies to an HL7 message whose identical copy has succeeded;
-filter flags and correlation IDs skip it. If a message may have been delivered,
-the command also warns and asks.
+first. The same applies to an HL7 message whose identical copy has or may have
+succeeded; filter flags skip it. A dead letter or rejected record is deleted when
+it is resolved, so its ID is skipped.
 
-An integration's record is outdated if later input has written its key. The
-command delivers it and prints a warning. On a terminal, it asks first if one of
-the messages may have such a record; with filter flags, it checks the first 100.
-With --skip-outdated, the record is held back, and stays unresolved until you
-discard it or resend it without that flag.
+An integration's record is outdated if later input has written its key. It is
+held back, and stays unresolved until you discard its message or resend that
+with --overwrite-newer.
 
 Messages go to the current version of the service. With --then, they go to the
 version that originally processed them.`
@@ -40,6 +38,7 @@ func newResend(a *app) *cobra.Command {
 	var f filter
 	var in client.Resend
 	var listed listing.Listed
+	var outdated outdatedFlags
 	then, yes, most := false, false, 0
 	cmd := &cobra.Command{
 		Use: "resend [ID…]", Short: "Resend messages, each with a new correlation ID",
@@ -65,6 +64,9 @@ func newResend(a *app) *cobra.Command {
 			case most < 1:
 				return command.Usagef("invalid --most %d: must be at least 1", most)
 			}
+			if err := outdated.apply(&in); err != nil {
+				return err
+			}
 			in.IDs, in.Key = given, odb.NewID()
 			if then {
 				in.Version = "then"
@@ -85,19 +87,17 @@ func newResend(a *app) *cobra.Command {
 	f.flags(a, cmd)
 	listed.Register(cmd)
 	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "list the messages without resending them")
-	cmd.Flags().BoolVar(&in.SkipOutdated, "skip-outdated", false, skipOutdatedHelp)
+	outdated.register(cmd)
 	cmd.Flags().BoolVar(&then, "then", false, "use the service version that originally processed each message")
 	cmd.Flags().IntVar(&most, "most", 100, "maximum number of messages to resend")
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "resend without asking for confirmation")
 	return cmd
 }
 
-const skipOutdatedHelp = "hold back the records of an integration whose key later input has written"
-
 // maxPreview is how many of the messages that match a filter are checked before the confirmation.
 const maxPreview = 100
 
-// confirmResend asks before resolved messages or their operations are repeated, or newer values may be overwritten.
+// confirmResend asks before resolved messages or their operations are repeated.
 func (a *app) confirmResend(ctx context.Context, c *client.Client, in client.Resend) error {
 	in.DryRun = true
 	preview, err := c.Resend(ctx, in)
@@ -106,11 +106,10 @@ func (a *app) confirmResend(ctx context.Context, c *client.Client, in client.Res
 	}
 	risky, what := 0, "resolved message"
 	for _, r := range preview.Items {
-		mayHarm := r.MayRepeat || mayOverwrite(in, r)
-		if mayHarm {
+		if r.MayRepeat {
 			what = "message"
 		}
-		if (r.Resolved || mayHarm) && r.Outcome == "waiting" {
+		if (r.Resolved || r.MayRepeat) && r.Outcome == "waiting" {
 			a.Warn("%s: %s", screen.Clean(r.ID), screen.Clean(r.Warning))
 			risky++
 		}
@@ -119,11 +118,6 @@ func (a *app) confirmResend(ctx context.Context, c *client.Client, in client.Res
 		return nil
 	}
 	return a.Confirm("resend " + screen.Plural(risky, what))
-}
-
-// mayOverwrite reports whether a request could deliver an outdated record of a message in its dry run.
-func mayOverwrite(in client.Resend, planned client.Resent) bool {
-	return planned.MayBeOutdated && !in.SkipOutdated && planned.Outcome == "waiting"
 }
 
 // selects reports whether a query restricts anything.
@@ -210,9 +204,7 @@ func (a *app) resent(all client.ResentMessages, dry bool) error {
 		} else {
 			o.Table([]string{"MESSAGE", "SERVICE", "OUTCOME", "NEW CORRELATION ID", "REASON"}, rows)
 		}
-		if slices.ContainsFunc(all.Items, func(r client.Resent) bool { return r.Held }) {
-			o.Line("to deliver the records that were held back, resend their messages without --skip-outdated")
-		}
+		linesOfHeld(o, all.Items)
 		if all.Next != "" {
 			o.Line("more messages match; increase --most to resend them")
 		}

@@ -1,11 +1,14 @@
 package integration_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/todo"
 )
 
 const allPrices = "SELECT sku, price FROM prices ORDER BY sku"
@@ -16,10 +19,10 @@ func (s *site) deployPrices(db database, name string, replacements ...string) {
 	s.deploy("prices", append(replacements, "name: prices\nsource", "name: "+name+"\nsource")...)
 }
 
-func (s *site) correctPrice(id, sku, price string, skipOutdated bool) client.Resent {
+func (s *site) correctPrice(id, sku, price string, holds bool) client.Resent {
 	s.t.Helper()
 	input := `{"sku":"` + sku + `","price":"` + price + `"}`
-	return s.resendOne(client.Resend{IDs: []string{id}, Input: &input, SkipOutdated: skipOutdated})
+	return s.resendOne(client.Resend{IDs: []string{id}, Input: &input, OverwriteNewer: !holds})
 }
 
 func (s *site) resentAs(got client.Resent, outcome string, outdated int, held bool) {
@@ -49,7 +52,7 @@ func holdCorrection(s *site, db database) {
 	s.equal("the warning before later input", s.resendOne(client.Resend{IDs: []string{a}, DryRun: true}).Warning, "")
 	s.drop("2.csv", "sku,price\nA,20\n")
 	s.done(1, 0, 0)
-	if plan := s.resendOne(client.Resend{IDs: []string{a}, DryRun: true}); !plan.MayBeOutdated || !strings.Contains(plan.Warning, "--skip-outdated") {
+	if plan := s.resendOne(client.Resend{IDs: []string{a}, DryRun: true, OverwriteNewer: true}); !plan.MayBeOutdated || !strings.Contains(plan.Warning, "overwrite newer") {
 		s.t.Errorf("got the dry run %+v; want a warning", plan)
 	}
 	s.resentAs(s.correctPrice(a, "A", "10", true), "refused", 1, true)
@@ -95,9 +98,16 @@ func holdPartOfFile(s *site, db database) {
 	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, Key: "held", Input: &corrected, SkipOutdated: true}), "refused", 2, true)
 	s.hasRows(db, allPrices, "A,2", "B,1", "C,2")
 	s.deadLetter()
+	s.awaitHeldGroup()
 	s.exec(db, "UPDATE prices SET price = 5 WHERE sku = 'B'")
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, Input: &corrected}), "done", 2, false)
+	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, Input: &corrected, OverwriteNewer: true}), "done", 2, false)
 	s.hasRows(db, allPrices, "A,1", "B,5", "C,1")
+}
+
+func (s *site) awaitHeldGroup() {
+	s.t.Helper()
+	isHeld := func(item todo.TodoItem) bool { return item.Failure != nil && item.Failure.Sample.Code == todo.CodeHeldBack }
+	kittest.Eventually(s.t, "a to-do item for the held message", func() bool { return slices.ContainsFunc(s.todoItems(), isHeld) })
 }
 
 func holdChangedRecord(s *site, db database) {
@@ -130,10 +140,10 @@ func holdOnCommandLine(s *site, db database) {
 	s.drop("2.csv", "sku,price\nA,2\n")
 	s.done(1, 0, 0)
 	s.exec(db, "DROP TRIGGER low")
-	run("", "held back", "messages", "resend", "--service", "commands.run", "--skip-outdated")
+	run("", "held back", "messages", "resend", "--service", "commands.run")
 	run(`{"sku":"A","price":"1"}`, "held back", "messages", "correct", id, "--input", "-", "--skip-outdated")
 	s.hasRows(db, allPrices, "A,2", "B,0", "C,1")
-	run("", "overwritten newer values", "messages", "resend", id)
+	run("", "overwritten newer values", "messages", "resend", id, "--overwrite-newer")
 	s.hasRows(db, allPrices, "A,0", "B,0", "C,1")
 }
 

@@ -32,7 +32,7 @@ export function CorrectDialog({ cluster, id, stay = false, notes = [], onClose }
   const [draft, setDraft] = useState<string>()
   const [key, setKey] = useState(newKey) // retained after a lost response, so that repeating the request is safe
   const send = useMutation({
-    mutationFn: async (correction: Pick<Resend, 'input' | 'skip_outdated'>) => (await resend(cluster, { ids: [id], key, ...correction })).items,
+    mutationFn: async (correction: Pick<Resend, 'input' | 'overwrite_newer'>) => (await resend(cluster, { ids: [id], key, ...correction })).items,
     onSuccess: ([result]) => {
       setKey(newKey())
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
@@ -66,7 +66,7 @@ export function CorrectDialog({ cluster, id, stay = false, notes = [], onClose }
           : <div className="box warn" role="alert"><strong>{t('correct.impossible')}</strong> <ServerText text={message?.error} /></div>}
       </Shown>
       {send.error && <Failed error={send.error} />}
-      <HeldBack items={send.data} onSend={() => send.mutate({ ...send.variables, skip_outdated: false })} />
+      <HeldBack items={send.data} onSend={() => send.mutate({ ...send.variables, overwrite_newer: true })} />
       {send.data && !send.data[0]?.held && <div role="alert"><p><strong>{t('correct.failed')}</strong></p><ResentItems cluster={cluster} items={send.data} /></div>}
     </Confirm>
   )

@@ -19,7 +19,7 @@ it.each([
   ['may have been', {}, '1 message may already have been delivered'],
 ])('omits a message that %s delivered unless the user confirms it', async (_name, known, text) => {
   const sent: Resend[] = []
-  const items = [{ id: 'new', outcome: 'waiting' }, { id: 'old', outcome: 'waiting', ...known, may_repeat: true, warning: 'in English' }]
+  const items = [{ id: 'new', outcome: 'waiting', message: { at, path: '/ship', keys: [{ name: 'order', value: 'S1' }] } }, { id: 'old', outcome: 'waiting', ...known, may_repeat: true, warning: 'in English' }]
   vi.stubGlobal('fetch', (_: string, init?: RequestInit) => {
     if (typeof init?.body !== 'string') return Promise.resolve(Response.json({ items: [] }))
     const body = JSON.parse(init.body) as Resend
@@ -35,6 +35,7 @@ it.each([
   await act(async () => root.render(<MantineProvider env="test"><QueryClientProvider client={new QueryClient()}>{dialog}</QueryClientProvider></MantineProvider>))
   await eventually(() => act(async () => expect(document.body.textContent).toContain(text)))
   expect(document.body.textContent).toContain('Resend anyway')
+  expect(document.body.textContent).toContain('order=S1')
   await act(async () => [...document.querySelectorAll('button')].find((one) => one.textContent === 'Resend')?.click())
   await eventually(() => act(async () => expect(sent.map((one) => one.ids)).toEqual([['new']])))
 })
@@ -62,12 +63,12 @@ it('holds outdated records back until the user sends them anyway', async () => {
   const sent: Resend[] = []
   await startResend((body) => {
     if (!body.dry_run) sent.push(body)
-    return results(body, (id) => (id === 'file' && body.skip_outdated ? { outcome: 'refused', held: true, outdated: 3 } : { outcome: 'done' }))
+    return results(body, (id) => (id === 'file' && !body.overwrite_newer ? { outcome: 'refused', held: true, outdated: 3 } : { outcome: 'done' }))
   })
   await shows('3 records were held back, because later input has written or removed their keys.')
   await click('Send anyway')
   await shows('1 of 1 message done.')
-  expect(sent.map(({ ids, skip_outdated }) => [ids, skip_outdated])).toEqual([[['record', 'file'], true], [['file'], undefined]])
+  expect(sent.map(({ ids, overwrite_newer }) => [ids, overwrite_newer])).toEqual([[['record', 'file'], undefined], [['file'], true]])
   expect(sent[0]?.key).not.toBe(sent[1]?.key)
 })
 

@@ -57,7 +57,7 @@ export function ResendDialog({ cluster, ids, query, total, skipResolved, onClose
   return (
     <Confirm
       title={t('resend.title')} action={t('resend.go')} calm size="xl" ready={!blocked && (able > 0 || !!plan.data?.next)} onConfirm={start} onClose={onClose}
-      aside={<CopyCommand cluster={cluster} words={['messages', 'resend', ...(chosen ?? optionsOf(query ?? {})), version === 'then' && '--then', mayBeOutdated && '--skip-outdated', ...(total && total > 100 ? ['--most', String(total)] : [])]} />}
+      aside={<CopyCommand cluster={cluster} words={['messages', 'resend', ...(chosen ?? optionsOf(query ?? {})), version === 'then' && '--then', ...(total && total > 100 ? ['--most', String(total)] : [])]} />}
     >
       <p>{t('resend.help')}</p>
       <SegmentedControl aria-label={t('resend.version')} value={version} onChange={setVersion} data={[{ value: 'now', label: t('resend.now') }, { value: 'then', label: t('resend.then') }]} mb="sm" />

@@ -1,5 +1,5 @@
 import { Button, Progress } from '@mantine/core'
-import type { Cluster, Resent } from '../../api/types'
+import type { Cluster, Message, Resent } from '../../api/types'
 import { t, time } from '../../text'
 import { traceAt } from '../router/behind'
 import { ServerText, Summarized } from '../ui/Cause'
@@ -48,6 +48,22 @@ function Result({ of }: { of: Resent }) {
   return <><OutcomeMark outcome={of.outcome} status={of.status} /> {!(of.delivered && of.outcome === 'skipped') && <ResultReason of={of} />}</>
 }
 
+const maxKeys = 3
+
+/** Requests to one channel differ only in their business keys and times. */
+function Title({ of }: { of: Message }) {
+  const { keys = [], more_keys: unlisted = 0 } = of
+  const more = Math.max(keys.length - maxKeys, 0) + unlisted
+  const shown = keys.slice(0, maxKeys).map(({ name, value }) => `${name}=${value}`).join(', ')
+  return (
+    <>
+      {titleOf(of)}
+      {shown !== '' && <div>{shown} {more > 0 && <span className="quiet">{t('businessKeys.more', { n: more })}</span>}</div>}
+      <div className="quiet small">{time(of.at)}</div>
+    </>
+  )
+}
+
 /** The messages of a resend. With `planned`, they are the result of a dry run. */
 export function ResentItems({ cluster, items, planned = false }: { cluster: Cluster; items: readonly Resent[]; planned?: boolean }) {
   if (items.length === 0) return null
@@ -57,7 +73,7 @@ export function ResentItems({ cluster, items, planned = false }: { cluster: Clus
         <tbody>
           {items.slice(0, most).map(({ message, ...one }) => (
             <tr key={one.id} data-outcome={one.outcome}>
-              {planned && <td className="resent-title">{message ? <>{titleOf(message)}<div className="quiet small">{time(message.at)}</div></> : <code>{one.was}</code>}</td>}
+              {planned && <td className="resent-title">{message ? <Title of={message} /> : <code>{one.was}</code>}</td>}
               <td className="resent-service">{one.service ?? '–'}</td>
               <td>
                 {planned && one.outcome === 'waiting' ? <div className="quiet">{message && <FailureReason of={message} />}</div> : <Result of={one} />}

@@ -19,12 +19,13 @@ export const useFailureGroups = (cluster: Cluster, query: FailureGroupQuery, ena
 
 export const groupsAt = (cluster: string, service?: string): string => href(['c', cluster, 'messages'], { view: 'groups', service })
 
-/** Holds outdated records back, unless the request says otherwise or the cluster's release cannot. */
-export async function resend(cluster: Cluster, { skip_outdated: skips = true, ...body }: Resend, signal?: AbortSignal): Promise<ResentMessages> {
+/** States what happens to outdated records, because an earlier release sends them by default. It may not know the field. */
+export async function resend(cluster: Cluster, { overwrite_newer: overwrites = false, ...body }: Resend, signal?: AbortSignal): Promise<ResentMessages> {
+  const field = overwrites ? 'overwrite_newer' : 'skip_outdated'
   try {
-    return await api.resendMessages(cluster.id, { body: { ...body, ...(skips && { skip_outdated: true }) } }, { signal })
+    return await api.resendMessages(cluster.id, { body: { ...body, [field]: true } }, { signal })
   } catch (error) {
-    if (!(error instanceof ApiError && error.problem.errors?.some(({ pointer }) => pointer === '/skip_outdated'))) throw error
+    if (!(error instanceof ApiError && error.problem.errors?.some(({ pointer }) => pointer === `/${field}`))) throw error
     return api.resendMessages(cluster.id, { body }, { signal })
   }
 }

@@ -38,7 +38,7 @@ export function useResend(cluster: Cluster): Resending {
   }
   const sendHeld = () => {
     const ids = sent?.items.filter((one) => one.held).map((one) => one.id) ?? []
-    void start({ ids, key: newKey(), skip_outdated: false, ...(version.current !== undefined && { version: version.current }) }, ids.length)
+    void start({ ids, key: newKey(), overwrite_newer: true, ...(version.current !== undefined && { version: version.current }) }, ids.length)
   }
   const reset = () => {
     Object.assign(run.current, { stopped: true, shown: false })

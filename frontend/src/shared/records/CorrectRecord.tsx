@@ -48,7 +48,7 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
   const [choices, setChoices] = useState<Edits>({})
   const [key, setKey] = useState(newKey) // retained after a lost response, so that repeating the request is safe
   const send = useMutation({
-    mutationFn: async (skips: boolean) => (await resend(cluster, { ids: [of.id], key, skip_outdated: skips, input: writeJSON(withChoices(corrected(record, fields, edits), choices)) })).items[0],
+    mutationFn: async (overwrites: boolean) => (await resend(cluster, { ids: [of.id], key, overwrite_newer: overwrites, input: writeJSON(withChoices(corrected(record, fields, edits), choices)) })).items[0],
     onSuccess: (result) => {
       setKey(newKey())
       setEarlier(missing)
@@ -69,9 +69,9 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
   return (
     <Confirm
       calm size="xl" title={t('integrations.correct.title', { n: of.line })} action={t('resend.go')} busy={send.isPending} ready={record !== undefined && !fields.some((field) => isAmbiguous(field, edits[field.id]))}
-      aside={<CopyCommand cluster={cluster} words={['messages', 'correct', of.id]} />} onConfirm={() => send.mutate(true)} onClose={onClose}
+      aside={<CopyCommand cluster={cluster} words={['messages', 'correct', of.id]} />} onConfirm={() => send.mutate(false)} onClose={onClose}
     >
-      {send.data && <HeldBack items={[send.data]} onSend={() => send.mutate(false)} />}
+      {send.data && <HeldBack items={[send.data]} onSend={() => send.mutate(true)} />}
       {send.data && !send.data.held && <div className="box bad" role="alert"><strong>{t('integrations.correct.failed')}</strong> {reason}</div>}
       {!send.data && <div className="box warn">{isEarlier && <strong>{t('integrations.correct.earlier')} </strong>}{reason}</div>}
       {isEarlier && <p>{t('integrations.correct.original')}</p>}

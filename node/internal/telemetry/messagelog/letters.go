@@ -64,6 +64,13 @@ func MessageOfLetter(d deadletter.Letter) api.Message {
 	return m
 }
 
+// ListedLetter is [MessageOfLetter] with the business keys.
+func ListedLetter(d deadletter.Letter) api.Message {
+	m := MessageOfLetter(d)
+	m.Keys, m.MoreKeys = listedKeys(d.Keys, "")
+	return m
+}
+
 // deadLetterPage returns one page of the dead letters that match q. last is the position of the last
 // dead letter scanned, or nil if there are no more.
 func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []api.Message, last *cursor, err error) {

@@ -53,7 +53,7 @@ func (f *Manager) correct(ctx context.Context, in api.Resend, account string, pe
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, in.IDs[0], "this correlation ID has %d failed messages; pass the ID of one", len(requests))
 	}
 	req := actionRequest{ID: requests[0].ID, Key: in.Key, Version: in.Version, DryRun: in.DryRun, By: account, Correction: &correctionRequest{Preview: in.Edit}}
-	req.SkipOutdated = in.SkipOutdated
+	req.SkipOutdated = !in.OverwriteNewer
 	if in.Input != nil {
 		req.Correction.Input = []byte(*in.Input)
 	}

@@ -93,7 +93,7 @@ func (h deadLetter) resendWith(ctx context.Context, req actionRequest, kind lett
 	}
 	out := resendResponse{Resent: api.Resent{ID: req.ID, Outcome: outcomeSkipped, Was: c.CID, Service: c.Service}}
 	if req.DryRun {
-		out.Message = new(messagelog.MessageOfLetter(c.Letter))
+		out.Message = new(messagelog.ListedLetter(c.Letter))
 	}
 	if err := h.f.resendClaimed(context.WithoutCancel(ctx), c, kind, req, &out.Resent); err != nil {
 		out.skip(err)

@@ -76,7 +76,7 @@ func doubtOf(reply peer.Reply[deliveredResponse], failed time.Time) string {
 }
 
 // checkDelivered returns a warning if a resend of l would or might deliver its message a second time, and marks out
-// accordingly. A certain repeat is an error, unless the request names the message and accepts resolved ones.
+// accordingly. Both are errors if a query has selected l, and a certain repeat also if the request skips resolved messages.
 func (f *Manager) checkDelivered(ctx context.Context, l deadletter.Letter, req actionRequest, out *api.Resent) ([]string, error) {
 	at, doubt, err := f.deliveredAt(ctx, l)
 	if err != nil {
@@ -87,7 +87,11 @@ func (f *Manager) checkDelivered(ctx context.Context, l deadletter.Letter, req a
 	}
 	out.MayRepeat = true
 	if at.IsZero() {
-		return []string{"an identical message may have been delivered, because " + doubt + "; check whether the receiver has it"}, nil
+		text := "an identical message may have been delivered, because " + doubt + "; check whether the receiver has it"
+		if req.Bulk {
+			return nil, errors.New(text + ", then discard this one, or resend it by its message ID")
+		}
+		return []string{text}, nil
 	}
 	out.Delivered = at.UTC()
 	text := "an identical message has already succeeded at " + out.Delivered.Format(time.RFC3339)

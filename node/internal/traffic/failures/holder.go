@@ -33,7 +33,7 @@ type actionRequest struct {
 	By           string `json:"by"`             // the requesting account
 	Forwarded    bool   `json:"forwarded"`      // ID is already the attempt to act on; do not forward again
 	Bulk         bool   `json:"bulk,omitempty"` // a query has selected the message
-	SkipOutdated bool   `json:"skip_outdated,omitempty"`
+	SkipOutdated bool   `json:"skip_outdated,omitempty"` // set unless the operator overwrites newer values
 
 	Correction *correctionRequest `json:"correction,omitempty"` // only for correctPath
 }

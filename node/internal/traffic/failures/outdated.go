@@ -3,6 +3,7 @@ package failures
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -10,11 +11,33 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/todo"
 	"signalbox.internal/odb"
 )
 
 // uncheckedWarning is returned if another node has ignored [actionRequest.SkipOutdated].
 const uncheckedWarning = "a node with an earlier release has resent it, so no outdated record was held back"
+
+// overwriteWarning is returned by a dry run if a resend would not hold back outdated records.
+const overwriteWarning = "later input has written records; a resend can overwrite newer values"
+
+// markHeld gives a rejection the code [todo.CodeHeldBack] if the service has held back records. Such messages then form
+// their own failure group.
+func markHeld(found *resumable.Resend, e *trace.Exchange, err error) error {
+	if err == nil || !found.SkipOutdated || found.Outdated.Load() == 0 {
+		return err
+	}
+	fault := service.AsError(err).Fault()
+	if fault.Status != http.StatusUnprocessableEntity {
+		return err
+	}
+	if e != nil {
+		e.Fault.Code, e.Fault.Place = todo.CodeHeldBack, ""
+	}
+	return service.Errorf(fault.Status, todo.CodeHeldBack, "%s", fault.Message)
+}
 
 // reportOutdated adds what an integration has found out about the age of the records that it was resent.
 func (r *resend) reportOutdated(found *resumable.Resend, out *api.Resent) {
@@ -30,7 +53,7 @@ func (r *resend) reportOutdated(found *resumable.Resend, out *api.Resent) {
 	if out.MayBeOutdated {
 		verb = "may have"
 	}
-	r.warnings = append(r.warnings, fmt.Sprintf("later input %s written the key of %d of its records, so this resend can have overwritten newer values; --skip-outdated holds such records back", verb, out.Outdated))
+	r.warnings = append(r.warnings, fmt.Sprintf("later input %s written the key of %d of its records, so this resend can have overwritten newer values", verb, out.Outdated))
 }
 
 // laterInputWarnings is for a dry run, which maps no record and therefore knows no key. read is when the service
@@ -49,13 +72,13 @@ func (f *Manager) laterInputWarnings(ctx context.Context, m api.Message, read ti
 	case last.UnixMicro() <= read.UnixMicro():
 		return nil
 	case !logged:
-		return []string{"later input has written records; a resend can overwrite newer values"}
+		return []string{overwriteWarning}
 	}
 	out.MayBeOutdated = true
 	if req.SkipOutdated {
 		return nil
 	}
-	return []string{"later input has written records; a resend can overwrite newer values, unless it has --skip-outdated"}
+	return []string{overwriteWarning}
 }
 
 // writerOf returns the name under which the runs of a service are recorded. The queue of a target has its own, because

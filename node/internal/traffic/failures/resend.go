@@ -54,6 +54,8 @@ func (f *Manager) Resend(ctx context.Context, in api.Resend, account string, per
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "got %d ids; the limit is %d", len(in.IDs), maxBulkMessages)
 	case len(in.Key) > 100:
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key is %d bytes; the limit is 100", len(in.Key))
+	case in.OverwriteNewer && in.SkipOutdated:
+		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "overwrite_newer and skip_outdated cannot be combined")
 	}
 	if in.Edit || in.Input != nil {
 		return f.correct(ctx, in, account, permission)
@@ -96,7 +98,7 @@ func (f *Manager) resendAll(ctx context.Context, in api.Resend, account string, 
 			break
 		}
 		req.Key, req.Version, req.DryRun, req.By = in.Key, in.Version, in.DryRun, account
-		req.Bulk, req.SkipOutdated = in.Query != nil, in.SkipOutdated
+		req.Bulk, req.SkipOutdated = in.Query != nil, !in.OverwriteNewer
 		req.SkipResolved = req.SkipResolved || in.SkipResolved
 		if result := f.resendOne(ctx, req); !result.AlreadyResolved || result.Resolved && in.Query == nil {
 			out.Items = append(out.Items, result.Resent)

@@ -121,7 +121,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		if c := r.correction; c != nil && !c.Body {
 			r.call.Input, inputErr = c.Edited, nil
 		}
-		reply, err := s.invoke(ctx, invoker, r, inputErr)
+		reply, err := s.invoke(ctx, invoker, r, request, inputErr)
 		setResendResult(out, r.call, err)
 		r.reportOutdated(request, out)
 		r.unconfirmed = request.Unconfirmed.Load()
@@ -149,7 +149,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 }
 
 // invoke calls the service, unless inputErr is set. In both cases it records an attempt.
-func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, inputErr error) ([]byte, error) {
+func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, request *resumable.Resend, inputErr error) ([]byte, error) {
 	e := s.Tracer.Begin(r.call.CID, time.Now())
 	if e != nil {
 		e.Transport, e.Channel, e.Source, e.Method, e.Path = r.Transport, r.Channel, r.Source, r.Method, r.Path
@@ -166,7 +166,7 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, inputEr
 	if inputErr == nil {
 		reply, err := invoker.Invoke(ctx, r.call)
 		r.responseLost = e.FailedWith(base.CauseResponseLost)
-		return reply, err
+		return reply, markHeld(request, e, err)
 	}
 	if e != nil {
 		e.Fault = service.AsError(inputErr).Fault()
