@@ -5,9 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli"
-	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire/todo"
 )
 
@@ -106,8 +107,11 @@ func holdPartOfFile(s *site, db database) {
 
 func (s *site) awaitHeldGroup() {
 	s.t.Helper()
-	isHeld := func(item todo.TodoItem) bool { return item.Failure != nil && item.Failure.Sample.Code == todo.CodeHeldBack }
-	kittest.Eventually(s.t, "a to-do item for the held message", func() bool { return slices.ContainsFunc(s.todoItems(), isHeld) })
+	isHeld := func(g api.FailureGroup) bool { return g.Sample.Code == todo.CodeHeldBack }
+	testkit.Eventually(s.t, "the held message has its own failure group", func() bool {
+		groups, err := s.API.FailureGroups(s.t.Context(), api.FailureGroupQuery{})
+		return err == nil && slices.ContainsFunc(groups.Items, isHeld)
+	})
 }
 
 func holdChangedRecord(s *site, db database) {

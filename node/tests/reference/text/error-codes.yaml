@@ -624,6 +624,8 @@
       meaning: A node has rejoined a [rescued cluster](../operations/recovery.md) with messages or changes that need a review.
     - code: invalid_record
       meaning: An integration has rejected its input as a whole.
+    - code: held_back
+      meaning: A resend has held back [outdated records](records.md#outdated-records). Discard the message, or resend it with `--overwrite-newer`.
     - code: replica_merged
       meaning: The [cause](causes.md) of the finding that a returning node's replica was merged.
     - code: runs_parked
