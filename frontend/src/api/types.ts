@@ -3022,7 +3022,9 @@ export interface Resend {
   dry_run?: boolean;
   /** skip resolved messages in ids instead of resending them; a query always omits them */
   skip_resolved?: boolean;
-  /** hold back the records of an integration whose key later input has written, or may have written; their message stays unresolved */
+  /** also send the records of an integration whose key later input has written, or may have written. By default, they are held back, and their message stays unresolved */
+  overwrite_newer?: boolean;
+  /** hold back such records; this is the default */
   skip_outdated?: boolean;
   /** corrected input of the one failed message in ids, in the format of its editable input; at most 256 KiB. Requires the role that can read message content */
   input?: string;
@@ -3055,7 +3057,7 @@ export interface Resent {
   outdated?: number;
   /** later input has written records, but their keys were not compared: this is a dry run, or they are not known */
   may_be_outdated?: boolean;
-  /** skip_outdated has held back its outdated records; a resend without it delivers them */
+  /** its outdated records were held back; discard the message, or resend it with overwrite_newer */
   held?: boolean;
   /** the original message; only in a dry run */
   message?: Message;
@@ -7029,6 +7031,8 @@ export interface TodoRecord {
   reason: string;
   /** a code for the reason, if it is of a known type */
   cause?: Cause;
+  /** its last resend was held back, because later input has written its key */
+  held?: boolean;
 }
 
 /** TodoInput is an input that lacks expected fields. */
@@ -7437,6 +7441,7 @@ export const Code = {
   FileName: "send_file_name",
   FileExists: "send_file_exists",
   OtherPath: "send_other_path",
+  HeldBack: "held_back",
 } as const;
 /** Text holds the texts that clients recognize. */
 export const Text = {

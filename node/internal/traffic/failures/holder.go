@@ -30,9 +30,9 @@ type actionRequest struct {
 	SkipResolved bool   `json:"once"`
 	Version      string `json:"version"` // versionCurrent or versionOriginal
 	DryRun       bool   `json:"dry_run"`
-	By           string `json:"by"`             // the requesting account
-	Forwarded    bool   `json:"forwarded"`      // ID is already the attempt to act on; do not forward again
-	Bulk         bool   `json:"bulk,omitempty"` // a query has selected the message
+	By           string `json:"by"`                      // the requesting account
+	Forwarded    bool   `json:"forwarded"`               // ID is already the attempt to act on; do not forward again
+	Bulk         bool   `json:"bulk,omitempty"`          // a query has selected the message
 	SkipOutdated bool   `json:"skip_outdated,omitempty"` // set unless the operator overwrites newer values
 
 	Correction *correctionRequest `json:"correction,omitempty"` // only for correctPath
