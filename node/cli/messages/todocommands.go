@@ -190,6 +190,8 @@ func failureChoices(item todo.TodoItem) []choice {
 	switch {
 	case item.Reason == todo.ReasonOrphaned:
 		return []choice{choose("restore the deleted channel "+sample.Channel+" (see signalbox history), then:", resend), discard}
+	case sample.Code == todo.CodeHeldBack:
+		return heldChoices(item)
 	case item.Action == todo.ActionFix:
 		text := "correct the code in FOLDER" + screen.Pick(sample.Place == "", "", ", at "+sample.Place) + ", then:"
 		return []choice{choose(text, suggest("deploy", "FOLDER"), resend), discard}
@@ -208,7 +210,7 @@ func resendAdvice(item todo.TodoItem) string {
 		return "the request may have arrived at " + cause.Params["connection"] + ", so check there first; if it has not:"
 	}
 	if item.Failure.Sample.Transport == "tcp" {
-		return "once the cause is removed (this skips HL7 messages that were already delivered):"
+		return "once the cause is removed (this skips HL7 messages that were or may have been delivered):"
 	}
 	return "once the cause is removed:"
 }
@@ -232,9 +234,13 @@ func recordChoices(item todo.TodoItem) (choices []choice) {
 	discard := suggest("messages discard").limitedTo(item)
 	for _, r := range item.Records {
 		where := screen.Pick(r.File == "", "record", r.File+", line")
+		discard.args = append(discard.args, r.ID)
+		if r.Held {
+			choices = append(choices, heldRecordChoices(item, r, where)...)
+			continue
+		}
 		text := fmt.Sprintf("%s %d: %s; save it in FILE, correct it, and resend it:", where, r.Line, r.Reason)
 		choices = append(choices, choose(text, correctCommands(r.ID)...))
-		discard.args = append(discard.args, r.ID)
 	}
 	if item.Service != "" {
 		choices = append(choices, choose("or, after changing the integration or its target, resend everything that has failed:", resendService(item)))

@@ -176,6 +176,7 @@ type TodoRecord struct { //nolint:revive // TypeScript and OpenAPI have one name
 	Reason string `json:"reason"`
 
 	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the reason, if it is of a known type"`
+	Held  bool        `json:"held,omitempty" jsonschema:"its last resend was held back, because later input has written its key"`
 }
 
 // TodoInput is an input that lacks expected fields.

@@ -42,9 +42,9 @@ export function Outcomes({ cluster, item, start, acts }: ItemProps): ReactNode {
 
 export function Records({ cluster, item, start, acts }: ItemProps): ReactNode {
   const orphaned = useOrphanedRecords(cluster, item)
-  const entry = ({ id, file, line, reason, cause }: TodoRecord): ReactNode => (
+  const entry = ({ id, file, line, reason, cause, held }: TodoRecord): ReactNode => (
     <li key={id}>
-      <div className="grow"><Explained cause={cause} text={withLabels(reason)} /><div className="small quiet">{[file, t('todo.line', { n: line })].filter(Boolean).join(' · ')}</div></div>
+      <div className="grow"><Explained cause={cause} text={withLabels(reason)} /><div className="small quiet">{[file, t('todo.line', { n: line }), held && t('resend.held', { n: 1 })].filter(Boolean).join(' · ')}</div></div>
       {acts && <Button {...(!orphaned && { variant: 'subtle', color: 'gray' })} onClick={() => start({ type: 'discard', cluster, selection: { ids: [id] } })}>{t('messages.discard')}</Button>}
       {acts && !orphaned && <Button onClick={() => start({ type: 'record', cluster, integration: item.subject, id, file })}>{t('correct.open')}</Button>}
     </li>

@@ -35,6 +35,7 @@ export const todo = {
   'todo.help.empty_retains': 'Wenn diese Integrationen eine Zeile aktualisieren, behält ein leerer Wert jetzt den gespeicherten bei, statt ihn zu löschen. Wo er löschen soll, wählen Sie das in den Einstellungen der Tabelle unter „Wenn ein Wert leer ist“.',
   'todo.help.failed_messages.correct': 'Der Inhalt wurde abgelehnt. Korrigieren oder verwerfen Sie ihn.',
   'todo.help.failed_messages.fix': 'Der Code des Dienstes ist fehlgeschlagen. Beheben Sie den Fehler und senden Sie erneut.',
+  'todo.help.held_back': 'Spätere Eingaben haben neuere Werte geschrieben. Verwerfen Sie die Nachrichten, um diese zu behalten, oder senden Sie erneut und wählen Sie „Trotzdem senden“.',
   'todo.help.failed_messages.resend': 'Senden Sie erneut, sobald die Ursache behoben ist.',
   'todo.help.failed_runs': 'Beseitigen Sie die Ursache und führen Sie sie erneut aus, oder schließen Sie sie.',
   'todo.help.job': 'Beseitigen Sie zuerst die Ursache der Fehler, sonst pausiert der Job erneut.',

@@ -34,6 +34,7 @@ export const todo = {
   'todo.help.empty_retains': 'When these integrations update a row, an empty value now retains the stored one instead of erasing it. Where it should erase, choose that under “If a value is empty” in the table’s settings.',
   'todo.help.failed_messages.correct': 'The content was rejected. Correct it, or discard it.',
   'todo.help.failed_messages.fix': 'The service’s code has failed. Fix it, then resend.',
+  'todo.help.held_back': 'Later input has written newer values. Discard the messages to retain those, or resend them and choose Send anyway.',
   'todo.help.failed_messages.resend': 'Resend once the cause is gone.',
   'todo.help.failed_runs': 'Remove the cause and run them again, or close them.',
   'todo.help.job': 'Remove the cause of the failures first, or the job will pause again.',

@@ -89,7 +89,7 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 			last = own
 			own.Subject = cmp.Or(record.Integration, own.Subject, l.Cluster)
 			own.Service = cmp.Or(d.Service, own.Service)
-			own.Records = append(own.Records, todowire.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason, Cause: ledger.CauseOf(record.Reason)})
+			own.Records = append(own.Records, todowire.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason, Cause: ledger.CauseOf(record.Reason), Held: record.Held})
 		}
 		last.Count++
 		last.Since = instant.Earliest(last.Since, d.At)

@@ -111,6 +111,9 @@ func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknow
 	if count < g.Count {
 		item.Messages = own[:min(len(own), todowire.MaxEntries)]
 	}
+	if g.Sample.Code == todowire.CodeHeldBack {
+		item.Action, item.Reason = todowire.ActionResend, todowire.ReasonHeldBack
+	}
 	if stopsQueue {
 		item.Reason = todowire.ReasonQueueStopped
 	}

@@ -56,7 +56,7 @@ func (l *Ledger) correctionOf(ctx context.Context, d details) *correction {
 
 // resend resends messages, with the correction if the decision was about one.
 func (d Decision) resend(ctx context.Context, log Messages, ids []string, account string, p content.Permission) (api.ResentMessages, error) {
-	in := api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true, SkipOutdated: isMail(d.key)}
+	in := api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}
 	if d.correction == nil {
 		return log.Resend(ctx, in, account, content.Permission{})
 	}
