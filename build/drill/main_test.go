@@ -19,6 +19,7 @@ var (
 	builder nodetest.Builder
 
 	chaosRounds  = flag.Int("rounds", 100, "number of faults that TestDrill injects in the chaos tier")
+	chaosSeeds   = flag.Int("seeds", 200, "number of seeds that TestModel runs in the chaos tier")
 	soakDuration = flag.Duration("soak", 0, "duration of TestSoak; 0 skips it")
 	profileDir   = flag.String("profiles", "", "existing directory for the metrics and profiles that TestSoak collects; an absolute path without spaces")
 )
@@ -29,7 +30,7 @@ const flagsVariable = "SIGNALBOX_TEST_DRILL_FLAGS"
 func TestMain(m *testing.M) {
 	os.Args = append(os.Args, strings.Fields(os.Getenv(flagsVariable))...)
 	flag.Parse()
-	os.Setenv(flagsVariable, fmt.Sprintf("-rounds=%d -soak=%s -profiles=%s", *chaosRounds, *soakDuration, *profileDir))
+	os.Setenv(flagsVariable, fmt.Sprintf("-rounds=%d -seeds=%d -soak=%s -profiles=%s", *chaosRounds, *chaosSeeds, *soakDuration, *profileDir))
 	os.Setenv("SIGNALBOX_SUPERVISED", "1") // the tests restart a node that exits for a rolling restart
 	code := m.Run()
 	builder.Remove()

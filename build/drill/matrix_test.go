@@ -70,7 +70,8 @@ func testOperations(t *testing.T, odb string, embedded bool) {
 	c.verify()
 
 	c.logf("restore")
-	c.restore(file, emptyODB())
+	c.stop(c.nodes...)
+	c.restore(file, "--odb", emptyODB())
 	lost := window{backedUp, time.Now()}
 	c.odbLoss = append(c.odbLoss, lost)
 	if embedded {

@@ -123,14 +123,14 @@ func (c *cluster) rollingRestart() {
 	}
 }
 
-// restore deletes all nodes, restores the first from a backup and joins the others to it.
-func (c *cluster) restore(file, dsn string) {
-	c.stop(c.nodes...)
+// restore deletes all nodes, which must be down, restores the first from a backup and joins the others to it.
+func (c *cluster) restore(file string, flags ...string) {
 	for _, n := range c.nodes {
 		must(c.t, os.RemoveAll(n.Dir))
 	}
 	first, host := c.nodes[0], c.net.Address(0)
-	must(c.t, c.command(first, "restore", file, "--odb", dsn, "--node", first.Name, "--traffic", host+":11223", "--control", host+":8183"))
+	args := []string{"restore", file, "--node", first.Name, "--traffic", host + ":11223", "--control", host + ":8183"}
+	must(c.t, c.command(first, append(args, flags...)...))
 	// A backup does not contain the settings of a host.
 	first.Env = []string{"SIGNALBOX_GOSSIP=" + host + ":7946", "SIGNALBOX_ANNOUNCE=false", "SIGNALBOX_FILE_ROOTS=" + c.files}
 	c.start(first)
