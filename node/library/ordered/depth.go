@@ -20,7 +20,9 @@ func CheckDepth(data []byte, limit int) error {
 	if limit <= 0 {
 		limit = MaxDepth
 	}
-	if bytes.Count(data, []byte("["))+bytes.Count(data, []byte("{")) <= limit { // far cheaper than the scan
+	// Counting is far cheaper than the scan. An object that directly follows another one is no deeper than that.
+	opened := bytes.Count(data, []byte("[")) + bytes.Count(data, []byte("{"))
+	if opened <= limit || opened-bytes.Count(data, []byte("},{")) <= limit {
 		return nil
 	}
 	depth := 0
