@@ -41,9 +41,12 @@ type scanner struct{ rest string }
 
 // accept consumes and returns the first option that follows, or "".
 func (s *scanner) accept(options ...string) string {
+	if s.rest == "" {
+		return ""
+	}
 	for _, option := range options {
-		if rest, ok := strings.CutPrefix(s.rest, option); ok {
-			s.rest = rest
+		if option != "" && s.rest[0] == option[0] && strings.HasPrefix(s.rest, option) {
+			s.rest = s.rest[len(option):]
 			return option
 		}
 	}

@@ -152,8 +152,10 @@ func (s *columnState) add(at Position, value any) {
 	}
 }
 
+func isDigit(r rune) bool { return r >= '0' && r <= '9' }
+
 func (s *columnState) addText(at Position, text string) {
-	if !strings.ContainsAny(text, "0123456789") { // an edit can turn a placeholder into a value that the file lacks
+	if !strings.ContainsFunc(text, isDigit) { // an edit can turn a placeholder into a value that the file lacks
 		return
 	}
 	edited, text := s.edited(text), strings.TrimSpace(text)

@@ -150,7 +150,7 @@ func (r *reader) place(ctx context.Context, b *batch, d records.Document, record
 		if err := r.send(ctx, d, *b); err != nil {
 			return err
 		}
-		*b = batch{records: b.records[:0]}
+		*b = batch{IDs: b.IDs[:0], Lines: b.Lines[:0], records: b.records[:0]}
 	}
 	if err := r.add(b, d, record); err != nil {
 		return fmt.Errorf("line %d: %w", record.Line, err)
@@ -200,7 +200,7 @@ func (r *reader) send(ctx context.Context, d records.Document, b batch) error {
 	if err != nil {
 		return err
 	}
-	r.batches <- fmt.Appendf(text[:len(text)-1], `,"records":[%s]}`, bytes.TrimSuffix(b.records, []byte{','}))
+	r.batches <- slices.Concat(text[:len(text)-1], []byte(`,"records":[`), bytes.TrimSuffix(b.records, []byte{','}), []byte("]}"))
 	return ctx.Err()
 }
 
