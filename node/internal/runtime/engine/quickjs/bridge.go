@@ -26,11 +26,11 @@ func (m *machine) registerDirect() error {
 
 // operate runs an operation on its arguments as JSON. The result is JSON, or a fault behind faultMark.
 func (m *machine) operate(op, args string) string {
-	result, found, err := m.answer(op, []byte(args))
+	result, err := m.answer(op, []byte(args))
 	if err != nil {
 		return encodeFault(err)
 	}
-	return jsonText(result, found)
+	return jsonText(result, m.digits.inspect(op, result))
 }
 
 // operateDirect runs an operation on its arguments as a value and returns what toScript does.
@@ -42,11 +42,14 @@ func (m *machine) operateDirect(op string, args quickjs.Value) quickjs.Value {
 	if !ok {
 		return quickjs.UndefinedValue
 	}
-	result, found, err := m.answer(op, text)
+	result, err := m.answer(op, text)
 	if err != nil {
 		return m.text(encodeFault(err))
 	}
-	return m.toScript(result, found)
+	if list, ok := m.codec.ParseExact(result); ok { // its numbers need no inspection
+		return list
+	}
+	return m.toScript(result, m.digits.inspect(op, result))
 }
 
 // holdResult serializes the result of the running call. It returns false if the script must do that.
@@ -127,13 +130,9 @@ func (m *machine) query(one bool, connection, sql string, value quickjs.Value, t
 	return m.toScript(result, m.digits.inspect(op, result))
 }
 
-// answer runs an operation and reports which kinds of numbers its result contains.
-func (m *machine) answer(op string, args []byte) ([]byte, ordered.Findings, error) {
-	result, err := m.dispatch(op, m.digits.arguments(op, args))
-	if err != nil {
-		return nil, ordered.Findings{}, err
-	}
-	return result, m.digits.inspect(op, result), nil
+// answer runs an operation, with the original digits of the numbers in its arguments.
+func (m *machine) answer(op string, args []byte) ([]byte, error) {
+	return m.dispatch(op, m.digits.arguments(op, args))
 }
 
 // rowsOf takes the rows, the last field, out of the result of sql.query. A column's name
