@@ -14,7 +14,8 @@ const minRecords = 2;
  */
 export function evaluate(formula: unknown, records: Data[], field = ""): Data[] | undefined {
   if (records.length < minRecords) return undefined;
-  return (globalThis as unknown as Engine).__signalbox.conversions.evaluate(formula, records, field);
+  const results = (globalThis as unknown as Engine).__signalbox.conversions.evaluate(formula, records, field);
+  return results?.length === records.length ? results : undefined; // the node cannot read a sparse or frozen list
 }
 
 /** Allows formulas to call a function. It must have no effect, and must neither change its arguments nor use `this`. */

@@ -8,7 +8,8 @@ function filtered(test: unknown, records: Data[]): Data[] | undefined {
   const results = evaluate(test, records);
   if (results === undefined) return undefined;
   for (let i = 0, n = results.length; i < n; i++) {
-    if (results[i] !== undefined) results[i] = results[i] ? records[i] : null;
+    if (results[i]) results[i] = records[i];
+    else if (results[i] !== undefined) results[i] = null;
   }
   return results;
 }

@@ -114,8 +114,14 @@ func (b *batch) temporary(v value) (operand, bool) {
 }
 
 // atom returns the key for a name, which is valid until the batch ends.
-func (b *batch) atom(name string) lib.TJSAtom {
-	text := b.constant(b.newString(name))
+func (b *batch) atom(name string) lib.TJSAtom { return b.atomOf(b.constant(b.newString(name))) }
+
+// atomOf is atom for a string of the script. It declines the batch for other values, whose conversion could run code.
+func (b *batch) atomOf(text value) lib.TJSAtom {
+	if text.Ftag != lib.EJS_TAG_STRING {
+		b.declined = true
+		return 0
+	}
 	atom := lib.XJS_ValueToAtom(b.tls, b.ctx, text)
 	if atom == 0 {
 		b.dropException()

@@ -24,7 +24,7 @@ const asNumber = bind(1, '{"name":"toDecimal","options":{"as":"number"}}', 1, ge
 const isEqual = bind(2, '{"name":"comparison","options":{"is":"equal","type":"text"}}', 2, general);
 const fn = { add: bind(3, '{"name":"add"}', 0xffff, general), first: pure((...all) => all.find(Boolean)) };
 const check = pure((r) => { if (r.a === "bad") throw new Error("rejected"); });
-const limit = "7";
+const limit = "7", column = "a";
 const values = [undefined, null, "", " 7 ", "7", "-0", "1.50", "12345678901234567", "ä", "€\ud800", "bad", "too long", 7, 0, true, { x: "1" }, ["7"]];
 const records = values.flatMap((a) => values.map((b, i) => (i % 5 ? { a, b } : { b, 3: a, a })));
 const unusual = [null, "a", [], Object.freeze({ a: "1" }), { get a() { return "1"; } }, { a: "1", toJSON() {} }, { a: "1", $new: 1 }, Object.create(null)];
@@ -76,7 +76,7 @@ func (f *fixture) evaluated(function, field string) int {
 }
 
 func randomFormula(r *rand.Rand, depth int) string {
-	leaves := []string{`r.a`, `r["b"]`, `r.a.x`, `r.absent`, `r`, `limit`, `"7"`, `"\xE4"`, `""`, `void 0`}
+	leaves := []string{`r.a`, `r["b"]`, `r[column]`, `r[limit]`, `r.a.x`, `r.absent`, `r`, `limit`, `"7"`, `"\xE4"`, `""`, `void 0`}
 	forms := []string{
 		`asText(#)`, `asNumber(#)`, `isEqual(#, #)`, `fn.add(#, #)`, `fn.first(#, #)`, `asText(#, #)`, `asText(#).length`,
 		`!(#)`, `(# && # || #)`, `(# ? # : #)`, `(# ?? #)`, `(# ?? null)`, `[#, #]`, `({ a: #, "1": #, a: # })`, `({ a: #, b: # })`,
@@ -117,7 +117,7 @@ func TestFunctionsWithEffectsAreDeclined(t *testing.T) {
 	f := newBatchFixture(t)
 	for _, function := range []string{
 		`(r) => general(r)`, `(r) => String(r)`, `(r) => r.a.trim()`, `(r) => fn.absent(r)`, `(r) => unknown`, `(r) => asText(r)(r)`,
-		`(r, meta) => r.a`, `asText`, `((r) => r.a).bind(null)`, `undefined`,
+		`(r) => r[fn]`, `(r) => r[unknown]`, `(r, meta) => r.a`, `asText`, `((r) => r.a).bind(null)`, `undefined`,
 	} {
 		if count := f.evaluated(function, ""); count >= 0 {
 			t.Errorf("%s was evaluated for %d records", function, count)

@@ -3,6 +3,9 @@
 package directjson
 
 import (
+	"slices"
+	"unsafe"
+
 	lib "modernc.org/libquickjs"
 
 	"signalbox.internal/node/internal/payload/convert"
@@ -68,6 +71,8 @@ func (b *batch) compile(n formula.Node) expression {
 		return func() (operand, bool) { return operand{value: b.record}, true }
 	case formula.Member:
 		return b.member(b.compile(n.Parts[0]), b.atom(n.Name))
+	case formula.Index:
+		return b.member(b.compile(n.Parts[0]), b.atomOf(b.resolve(n.Parts[1])))
 	case formula.Call:
 		return b.call(b.resolve(n.Parts[0]), b.compileAll(n.Parts[1:]))
 	case formula.List:
@@ -102,13 +107,34 @@ func (b *batch) resolve(n formula.Node) value {
 }
 
 func (b *batch) member(owner expression, key lib.TJSAtom) expression {
+	place := 0 // in the previous owner
 	return func() (operand, bool) {
 		v, ok := b.valueOf(owner)
 		if !ok {
 			return operand{}, false
 		}
+		if own, found := ownValue(v, key, &place); found {
+			return b.temporary(retained(own))
+		}
 		return b.temporary(b.property(v, key))
 	}
+}
+
+// ownValue returns an ordinary property of a plain object, without a reference. It tries place first, and updates it.
+func ownValue(owner value, key lib.TJSAtom, place *int) (value, bool) {
+	if !hasClass(owner, lib.EJS_CLASS_OBJECT) {
+		return value{}, false
+	}
+	object := at[lib.TJSObject](address(owner))
+	keys := properties(object.Fshape)
+	if *place >= len(keys) || keys[*place].Fatom != key {
+		found := slices.IndexFunc(keys[:min(len(keys), maxKeys)], func(p lib.TJSShapeProperty) bool { return p.Fatom == key })
+		if found < 0 {
+			return value{}, false
+		}
+		*place = found
+	}
+	return unsafe.Slice(at[value](object.Fprop), len(keys))[*place], keys[*place].F__ccgo0>>flagBits&lib.MJS_PROP_TMASK == 0
 }
 
 // decision evaluates its first part, and at most one of the others.
@@ -118,7 +144,7 @@ func (b *batch) decision(kind formula.Kind, parts []expression) expression {
 		if !ok {
 			return operand{}, false
 		}
-		isTrue := b.isTrue(first)
+		isTrue := kind != formula.Coalesce && b.isTrue(first)
 		switch {
 		case kind == formula.Not:
 			return operand{value: boolean(!isTrue)}, true

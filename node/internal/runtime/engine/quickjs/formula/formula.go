@@ -16,6 +16,7 @@ const (
 	Record   // the function's parameter
 	Variable // Name, from outside the function
 	Member   // the property Name of the only part
+	Index    // the property of the first part that the second one, a variable, names
 	Call     // the first part, called with the others
 	Not      // of the only part
 	And      // of two parts, as in JavaScript

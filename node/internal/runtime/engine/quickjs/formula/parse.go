@@ -138,7 +138,7 @@ func (p *parser) suffixes(result Node) Node {
 		case p.accept("."):
 			result = Node{Kind: Member, Name: p.name(), Parts: []Node{result}}
 		case p.accept("["):
-			result = Node{Kind: Member, Name: p.text(), Parts: []Node{result}}
+			result = p.subscript(result)
 			p.expect("]")
 		case p.accept("("):
 			result = Node{Kind: Call, Parts: append([]Node{result}, p.expressions(")")...)}
@@ -147,6 +147,19 @@ func (p *parser) suffixes(result Node) Node {
 		}
 		p.descend()
 	}
+}
+
+// subscript reads the name of a property in brackets: a string or a variable.
+func (p *parser) subscript(owner Node) Node {
+	p.skipSpace()
+	if strings.HasPrefix(p.rest, `"`) {
+		return Node{Kind: Member, Name: p.text(), Parts: []Node{owner}}
+	}
+	name := p.name()
+	if name == p.parameter {
+		return p.fail()
+	}
+	return Node{Kind: Index, Parts: []Node{owner, {Kind: Variable, Name: name}}}
 }
 
 func (p *parser) primary() Node {
