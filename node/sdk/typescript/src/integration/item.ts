@@ -1,5 +1,6 @@
 // A record on its way through an integration.
 import { Incomplete, Invalid, ShapeChanged } from "./errors";
+import { evaluate } from "./formula";
 import type { Data } from "./types";
 
 /** Why a record is rejected. */
@@ -74,12 +75,17 @@ export interface Item {
   position?: number;
 }
 
-/** Returns the records after the steps so far. It avoids a call for each. */
-export function currentRecords(items: Item[]): Data[] {
-  const records: Data[] = [];
-  for (let i = 0, n = items.length; i < n; i++) records[i] = items[i]!.record;
-  return records;
+/** Returns an item for each record. The caller sets its ID and line. */
+export function newItems(records: Data[], path: string | undefined): Item[] {
+  const itemOf = (one: Data): Item => ({ id: "", line: undefined!, file: path, source: one, record: one, results: undefined });
+  const items = evaluate(itemOf, records);
+  return items === undefined || items.includes(undefined) ? Array.from(records, itemOf) : items;
 }
+
+const recordOf = (item: Item): Data => item.record;
+
+/** Returns the records after the steps so far. */
+export const currentRecords = (items: Item[]): Data[] => evaluate(recordOf, items) ?? items.map(recordOf);
 
 /** Describes an Invalid, and throws any other error. */
 export function problemOf(error: unknown, stage: string, line: number): Problem {

@@ -4,7 +4,7 @@ import { shownSyntax } from "./confidential";
 import { Invalid } from "./errors";
 import { evaluate } from "./formula";
 import { Grouping, withFailuresLast } from "./group";
-import { currentRecords, type Item, problemOf } from "./item";
+import { currentRecords, type Item, newItems, problemOf } from "./item";
 import { earlyTarget, LateMapping } from "./latemapping";
 import { fileMeta } from "./meta";
 import { Shapes } from "./shapes";
@@ -73,12 +73,13 @@ export class Pipeline {
   }
 
   itemsOf({ records, ids = this.run.records.identify("", records), lines, file, errors, changed, totals = [] }: Batch): Item[] {
-    const items: Item[] = [];
+    const items = newItems(records, file);
     for (let i = 0, n = records.length; i < n; i++) {
       const record = records[i];
-      const item: Item = { id: ids[i]!, line: lines?.[i] ?? this.read + i + 1, file, source: record, record, results: undefined };
+      const item = items[i]!;
+      item.id = ids[i]!;
+      item.line = lines?.[i] ?? this.read + i + 1;
       if (changed !== undefined || record?.$unparsed !== undefined) item.problem = problemOf(changed ?? new Invalid(errors?.[i] === undefined ? unparsed : shownSyntax(errors[i]!)), "source", item.line);
-      items[i] = item;
     }
     for (const index of totals) {
       const item = items[index];
@@ -197,11 +198,13 @@ export class Pipeline {
       if (item.problem !== undefined && !evenInvalid) continue;
       let record = evaluated[next];
       if (record === null) continue;
-      if (item.file !== file) [meta, file] = [this.metaOf(item) as typeof meta, item.file];
-      meta.line = item.line;
       try {
-        record ??= transform(item.record, meta);
-        if (record === undefined) continue;
+        if (record === undefined) {
+          if (item.file !== file) [meta, file] = [this.metaOf(item) as typeof meta, item.file];
+          meta.line = item.line;
+          record = transform(item.record, meta);
+          if (record === undefined) continue;
+        }
         item.record = record;
         if (observe !== undefined && item.problem === undefined) observe(index, record);
         passed[count++] = item;
@@ -248,8 +251,6 @@ export class Pipeline {
     for (let next = 0, n = items.length; next < n; next++) {
       const item = items[next]!;
       if (item.problem) continue;
-      if (item.file !== file) [meta, file] = [this.metaOf(item) as typeof meta, item.file];
-      meta.line = item.line;
       let all: Data[][] | undefined;
       let routed = false;
       let i = 0;
@@ -257,7 +258,12 @@ export class Pipeline {
         for (; i < count; i++) {
           const target = targets[i]!;
           if (routed && target.otherwise) continue;
-          const results: Data[] = evaluated[i]?.[next] ?? target.map(item.record, meta, ctx);
+          let results: Data[] | undefined = evaluated[i]?.[next];
+          if (results === undefined) {
+            if (item.file !== file) [meta, file] = [this.metaOf(item) as typeof meta, item.file];
+            meta.line = item.line;
+            results = target.map(item.record, meta, ctx);
+          }
           if (results.length === 0) continue;
           if (target.writer.check) for (let j = 0; j < results.length; j++) target.writer.check(results[j]);
           if (preview || rehearsal) target.writer.checkPreview?.(results, this.run);

@@ -4,6 +4,7 @@ import { deferrable } from "./background";
 import { keyCollation } from "./collation";
 import { createTable } from "./createtable";
 import { Invalid } from "./errors";
+import { evaluate } from "./formula";
 import { type Intent, withIntent } from "./intent";
 import type { Mirroring, MirrorOptions } from "./mirror";
 import { checkTable, isFakeDatabase, type TableVerdict } from "./node";
@@ -105,6 +106,8 @@ const omissibleOf = ({ columns, key = [] }: TableOptions): TableColumn[] =>
   columns.filter(({ name, retain, optional }) => (retain === true || optional === true) && !key.includes(name));
 
 function hasValue(rows: Data[], name: string, value: null | undefined): boolean {
+  const isFilled = evaluate((row: Data) => row[name] ?? undefined, rows)?.includes(undefined) === false;
+  if (isFilled) return false;
   for (let i = 0, n = rows.length; i < n; i++) if (rows[i][name] === value) return true;
   return false;
 }
