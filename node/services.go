@@ -139,6 +139,7 @@ func (n *Node) openStores() {
 		Snapshot:    func() *odb.Snapshot { return n.rec.Snapshot() },
 		ODBDown:     func() bool { _, err := n.rec.Health(); return err != nil },
 		Mixed:       n.identities.Lacking,
+		Alone:       func() bool { return len(n.roster.Views()) <= 1 },
 
 		LacksWriteLog: n.writeLogs.Lacking,
 	})

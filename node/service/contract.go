@@ -165,6 +165,8 @@ type Call struct {
 	effects atomic.Pointer[effects] // nil unless this call or a calling one watches them
 	outages outages                 // only of a root call
 
+	guard atomic.Pointer[func() error] // see [Call.Guard]
+
 	writes  atomic.Pointer[deviceWrites]   // only of a root call; nil before its first write
 	tracker atomic.Pointer[func() Tracker] // only of a root call; nil until it is needed
 }

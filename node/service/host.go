@@ -79,6 +79,11 @@ func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (resu
 	if err := checkStorable(name, args); err != nil {
 		return nil, err
 	}
+	if !h.library[name] {
+		if err := c.checkGuard(name); err != nil {
+			return nil, err
+		}
+	}
 	if c.effects.Load() != nil && !h.library[name] {
 		end := c.beginEffect(name, args)
 		defer func() { c.endOperation(end, name, args, result, err) }()

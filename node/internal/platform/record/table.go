@@ -71,6 +71,8 @@ var (
 	OriginalTokens = cursor(Declaration{Name: "original-tokens", Owner: "platform/oauth", Restore: ReplacedInCopy})
 	// IntegrationActivity holds the recent runs and the counts of each integration.
 	IntegrationActivity = cursor(Declaration{Name: "integration/activity", Owner: "runtime/ledger"})
+	// IntegrationAges holds the age of the newest input of each integration that overwrites by key.
+	IntegrationAges = cursor(Declaration{Name: "integration/ages", Owner: "runtime/ledger"})
 	// IntegrationInput holds a sample of each integration's changed input.
 	IntegrationInput = cursor(Declaration{Name: "integration/input", Owner: "runtime/ledger"})
 	// IntegrationMemory is the journal of the keys that an integration remembers, by the ID of its service.
@@ -127,8 +129,8 @@ var (
 	AccountsLease = lease(Declaration{Name: "accounts", Owner: "platform/secondfactor"})
 	// ActivityLease orders the writers of [IntegrationActivity], [IntegrationInput] and [IntegrationMirror].
 	ActivityLease = lease(Declaration{Name: "lock/integration/activity", Owner: "runtime/ledger"})
-	// MirrorLease is held during a run that mirrors a table, by a digest of its integration's name.
-	MirrorLease = lease(Declaration{Name: "lock/integration/mirror/*", Owner: "runtime/ledger"})
+	// TurnLease is held by the node that runs an integration which overwrites by key, by a digest of its name.
+	TurnLease = lease(Declaration{Name: "lock/integration/mirror/*", Owner: "runtime/ledger"})
 	// PruneLease lets one node prune [IntegrationProgress] in each period.
 	PruneLease = lease(Declaration{Name: "lock/integration/prune", Owner: "runtime/ledger"})
 	// ProgressLease supplies the fence for writing [IntegrationProgress], by a random ID. It excludes no other writer.

@@ -16,7 +16,7 @@ func TestStoredNames(t *testing.T) {
 			"key_replacement,key_rotation,last_backup,lost_accounts,lost_changes,once_retained_since,redis_in_sync_*,restored_backup," +
 			"retention,rolling_restart,rolling_restart_abort,schedule,schedule_asked,superseded_keys,upgrade_*,workflow_names_*",
 		record.KindCursor: "access/accounts,access/provisioning,access/spent,access/tokens,acme,arrival/*,channel-controls,channel/*," +
-			"cluster-pause,delivered-messages,integration/activity,integration/input,integration/memory/*,integration/mirror," +
+			"cluster-pause,delivered-messages,integration/activity,integration/ages,integration/input,integration/memory/*,integration/mirror," +
 			"integration/progress/*,integration/writes/*,oauth/*,original-tokens,origins,pinned-settings,purges,rejoin/merged," +
 			"removed-buffers,secret-history,verifications",
 		record.KindLease: "accounts,acme/*,alerts,arrival/*,backups,channel/*,cluster-pause,credentials,cursor-renewal,delivered-messages,floating," +

@@ -51,17 +51,20 @@ type attempt struct {
 
 	began      time.Time
 	read       time.Time // see [position]
-	overwrites bool      // the integration writes by key
+	turn       *turn     // nil unless the integration overwrites by key
+	hasTurn    bool      // it need not wait for earlier attempts
+	isRepeated bool      // its input has been attempted before
 	watched    bool      // see [watchID]
 	remembers  bool      // the integration has the step changed
 
-	mirror     *mirrorRun // set once it holds the lease
+	mirror     *mirrorRun // set if its input is a complete one
 	notRemoved *integrations.NotRemoved
 	habit      *endHabit // set at the end of its first text
 
 	// Only the operations of its call use these, so they need no lock.
 	memory   *memory.Attempt
-	compared int // records
+	compared int      // records
+	underWay []uint64 // the remembered keys of its latest write
 
 	published integrations.Run // guarded by Ledger.mu
 }
@@ -86,6 +89,7 @@ type begun struct {
 	Watched   bool   `json:"watched,omitempty"`
 	Outdated  string `json:"outdated,omitempty"`
 	Remembers bool   `json:"remembers"`
+	Waits     bool   `json:"waits,omitempty"`
 
 	Background bool `json:"background"`
 }
@@ -94,7 +98,7 @@ type begun struct {
 func (l *Ledger) Operations() map[string]service.Operation {
 	ops := map[string]service.Operation{
 		"integration.begin": l.begin, "integration.marked": l.marked, "integration.commit": l.commit, "integration.checkTable": tablecheck.Operation(),
-		"integration.compare": memoryOperation(l, l.compare), "integration.remember": memoryOperation(l, remember),
+		"integration.compare": memoryOperation(l, l.compareAndLog), "integration.remember": memoryOperation(l, remember),
 		"integration.forget":       memoryOperation(l, forgetKeys),
 		"integration.forgetAbsent": memoryOperation(l, forgetAbsent),
 		"integration.storeClaims":  memoryOperation(l, storeClaims),
@@ -104,6 +108,9 @@ func (l *Ledger) Operations() map[string]service.Operation {
 		"integration.recordNextHl7": recordNextHL7,
 		"integration.startHl7":      startHL7,
 		"integration.reopen":        l.reopen,
+		"integration.awaitTurn":     l.awaitWrite,
+		"integration.sending":       memoryOperation(l, sending),
+		"integration.forgetQueued":  memoryOperation(l, l.forgetQueued),
 		"integration.outdated":      l.outdated,
 		"integration.mirror":        l.mirror,
 		"integration.isTruncated":   l.isTruncated,
@@ -131,7 +138,13 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	}
 	a := l.newAttempt(ctx, c, in.Name)
 	if !a.direct {
-		if err := l.awaitTurn(ctx, c, a.key); err != nil {
+		if err := l.awaitEarlierCall(ctx, c, a.key); err != nil {
+			return nil, err
+		}
+	}
+	a.remembers = in.Remembers
+	if in.Overwrites {
+		if err := l.takeTurn(ctx, a); err != nil {
 			return nil, err
 		}
 	}
@@ -143,10 +156,10 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	if err := l.listOpen(ctx, a, in.Remembers); err != nil {
 		return nil, unavailable(err)
 	}
-	a.CID, a.overwrites, a.remembers = a.origin.CID, in.Overwrites, in.Remembers
+	a.CID = a.origin.CID
 	out := begun{Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true, Background: true}
 	out.Open = len(a.open) > 0
-	l.beginWrites(ctx, a, &out)
+	a.setAge()
 	outcomes.Of(c).BeginRun(l.mailRun(a))
 	if a.claim != nil {
 		var err error
@@ -168,8 +181,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	l.running[c] = a
 	l.mu.Unlock()
 	c.AtEnd(outcomes.Protect(ctx, c))
-	c.AtEnd(func() { l.release(a, ctx.Err()) })
-	return out, nil
+	c.AtEnd(func() { l.release(ctx, a) })
+	err := l.beginWrites(ctx, a, &out) // last, so that a run is listed while it waits
+	return out, err
 }
 
 // newAttempt identifies the message or job run of a call, and describes its first attempt.
@@ -243,7 +257,7 @@ func (l *Ledger) resume(ctx context.Context, a *attempt) (err error) {
 		h, err = l.findFormerHeader(ctx, a)
 	}
 	switch {
-	case err != nil && a.mayHaveProgress(unsaved):
+	case err != nil && (a.turn != nil || a.mayHaveProgress(unsaved)):
 		return err
 	case err != nil:
 		a.unread = true
@@ -251,9 +265,10 @@ func (l *Ledger) resume(ctx context.Context, a *attempt) (err error) {
 	case h.Done && a.isNewSubmission():
 		a.ID, a.Allocated, a.Updated = newRunID(), h.Allocated, h.Updated
 		a.HasResponses = h.HasResponses
+		a.Age = a.newAge()
 		return l.save(ctx, a.progress) // after a crash, the completed run must not be resumed
 	default:
-		a.header = h
+		a.header, a.isRepeated = h, true
 		a.earlier, err = l.loadMarks(ctx, a.progress)
 		return err
 	}
@@ -294,10 +309,12 @@ func (l *Ledger) attemptOf(c *service.Call) (*attempt, error) {
 	return nil, invalidArgs("integration.begin must be called first")
 }
 
-// release ends an attempt when its call returns. cause is the error of the call's context.
-func (l *Ledger) release(a *attempt, cause error) {
+// release ends an attempt when its call returns. ctx is that of the call.
+func (l *Ledger) release(ctx context.Context, a *attempt) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	cause := ctx.Err()
+	l.endWrites(context.WithoutCancel(ctx), a)
 	switch failure := a.call.Failure(); {
 	case a.ended:
 	case a.control.Stopped(), service.AsError(cause).Fault().Code == service.CodeCanceled:

@@ -217,9 +217,11 @@ func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
 		l.countResent(a)
 	}
 	// Marks now matter only if the acknowledgement is lost. A run without stored marks has made at most one
-	// delivery, which needs no write if repeating it is harmless or cannot be recognized.
+	// delivery, which needs no write if repeating it is harmless or cannot be recognized. Repeating a write by
+	// key could undo a later one.
+	mustNotRepeat := e.Once || a.turn != nil
 	a.Done, a.ended = true, true
-	if a.dirty = a.stored || a.Bulk || e.Once && a.hasStableID(); a.dirty {
+	if a.dirty = a.stored || a.Bulk || mustNotRepeat && a.hasStableID(); a.dirty {
 		_ = l.saveWith(ctx, a.progress, l.writeInGroup) // retried in the background
 	}
 	l.publish(a, integrations.RunDone, "")
@@ -228,7 +230,7 @@ func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
 
 func (l *Ledger) fail(ctx context.Context, a *attempt, e *ending) {
 	isInvalid := len(e.Missing)+len(e.Records) > 0
-	a.ended, a.dirty = true, a.dirty || a.stored || !a.direct || !isInvalid
+	a.ended, a.dirty = true, a.dirty || a.stored || !a.direct || !isInvalid || a.turn != nil
 	if a.hasUnsavedWork() || a.Bulk {
 		_ = l.save(ctx, a.progress) // retried in the background, and before the next attempt
 	}

@@ -6,22 +6,22 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// awaitTurn blocks while another call on this node processes the same message, as when a sender repeats one whose
+// awaitEarlierCall blocks while another call on this node processes the same message, as when a sender repeats one whose
 // acknowledgement is late. The later call then finds the marks of the earlier one.
-func (l *Ledger) awaitTurn(ctx context.Context, c *service.Call, key string) error {
+func (l *Ledger) awaitEarlierCall(ctx context.Context, c *service.Call, key string) error {
 	for {
 		l.mu.Lock()
-		ended, busy := l.turns[key]
+		ended, busy := l.calls[key]
 		if !busy {
 			ended = make(chan struct{})
-			l.turns[key] = ended
+			l.calls[key] = ended
 		}
 		l.mu.Unlock()
 		if !busy {
 			c.AtEnd(func() {
 				l.mu.Lock()
 				defer l.mu.Unlock()
-				delete(l.turns, key)
+				delete(l.calls, key)
 				close(ended)
 			})
 			return nil

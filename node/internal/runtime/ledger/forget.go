@@ -66,7 +66,6 @@ func (l *Ledger) Forget(ctx context.Context, integration string, revision int64)
 			record.IntegrationMirror.Write(ctx, store, lock, odb.CursorEntry{Key: entryKey(id)}),
 		)
 	})
-	l.cacheWatch(integration, false)
 	return errors.Join(err, writesCursor(integration).Delete(ctx, store), progressCursor(integration).Delete(ctx, store), l.cfg.Letters.DeleteRecords(ctx, integration))
 }
 

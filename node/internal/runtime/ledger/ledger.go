@@ -42,6 +42,7 @@ type Config struct {
 	Snapshot func() *odb.Snapshot
 	ODBDown  func() bool // without I/O
 	Mixed    func() bool // whether a member derives the keys of runs from correlation IDs; can be nil
+	Alone    func() bool // whether the cluster has no other node
 	Now      func() time.Time
 	Log      *slog.Logger
 
@@ -64,11 +65,13 @@ type Ledger struct {
 	writes   writeLogs
 	groups   commitGroups
 	memory   *memory.Store
+	stopping chan struct{}
 
 	mu      sync.Mutex
 	fence   odb.Lease
 	running map[*service.Call]*attempt
-	turns   map[string]chan struct{} // by key: closed when the call that has the turn ends
+	calls   map[string]chan struct{} // by key: closed when the call that processes the message ends
+	queues  map[string]*turnQueue    // by integration
 	unsaved map[string]*progress     // by key: those of ended attempts that the ODB lacks
 	pending map[generation]*updates
 
@@ -79,8 +82,9 @@ type Ledger struct {
 func New(cfg Config) *Ledger {
 	l := &Ledger{
 		cfg: cfg, wake: make(chan struct{}, 1), flushing: make(chan struct{}, 1),
-		running: map[*service.Call]*attempt{}, unsaved: map[string]*progress{}, pending: map[generation]*updates{}, turns: map[string]chan struct{}{},
-		writes:     writeLogs{unsaved: map[string]writes{}, watches: map[string]cachedWatch{}, loaded: map[string]*loadedWrites{}},
+		running: map[*service.Call]*attempt{}, unsaved: map[string]*progress{}, pending: map[generation]*updates{}, calls: map[string]chan struct{}{},
+		queues: map[string]*turnQueue{}, stopping: make(chan struct{}),
+		writes:     writeLogs{unsaved: map[string]writes{}, loaded: map[string]*loadedWrites{}},
 		groups:     commitGroups{latest: map[string]*commitGroup{}},
 		superseded: map[string]int{},
 		CounterVec: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -107,6 +111,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 		backoff.Sleep(ctx, minFlushGap)
 	}
 	l.store(context.WithoutCancel(ctx), flushEvery)
+	l.releaseTurns()
 	return nil
 }
 

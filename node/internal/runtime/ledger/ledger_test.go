@@ -75,7 +75,7 @@ func (r *rig) restart() {
 		Node: "a", Cursors: r, Leases: r.DB, Letters: deadletter.New(deadletter.Config{Letters: r.DB, Leases: r.DB}), Log: log,
 		FailedFiles: func(context.Context) func(string, string) bool { return func(string, string) bool { return true } },
 		Messages:    func() *messagelog.Log { return messages }, Snapshot: func() *odb.Snapshot { return &odb.Snapshot{} },
-		ODBDown: func() bool { return r.down }, Now: func() time.Time { return r.now },
+		ODBDown: func() bool { return r.down }, Alone: func() bool { return false }, Now: func() time.Time { return r.now },
 	})
 	host, err := service.NewHost(r.ledger.Operations())
 	r.must(err)

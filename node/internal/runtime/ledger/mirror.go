@@ -4,29 +4,18 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"net/http"
-	"sync"
-	"time"
 
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/odb"
-	"signalbox.internal/odb/backoff"
 )
 
-const (
-	mirrorTTL     = 15 * time.Second
-	mirrorPoll    = 250 * time.Millisecond
-	correctedSize = -1 // no file has it, so every later attempt of the run counts as a correction
-)
+const correctedSize = -1 // no file has it, so every later attempt of the run counts as a correction
 
 // mirrorRun is an attempt of an integration that mirrors a table.
 type mirrorRun struct {
-	lease odb.Lease
-	time  time.Time // when its input was current
-	size  int64     // of its file
-	ends  lineEnds  // of the text that it has read
+	size int64    // of its file
+	ends lineEnds // of the text that it has read
 }
 
 // mirrorArgs has one of its fields. The SDK's mirrorcall.ts documents them.
@@ -97,30 +86,23 @@ func (l *Ledger) withhold(ctx context.Context, a *attempt, why integrations.NotR
 	l.cfg.Log.WarnContext(ctx, "a run removes no rows from its mirrored table", "integration", a.integration, "cid", a.origin.CID, "reason", why.String())
 }
 
-// startMirror waits for the integration's other runs, and decides whether this one may remove rows.
+// startMirror decides whether a run may remove rows.
 func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, err error) {
 	if a.claim != nil {
-		return out, l.excludeCompleteRuns(ctx, a)
+		return out, nil
 	}
 	if a.direct || a.file == "" && a.call.Job == nil {
 		l.withhold(ctx, a, integrations.NotRemoved{Reason: integrations.NotRemovedDirect})
-		return out, l.excludeCompleteRuns(ctx, a)
+		return out, nil
 	}
-	run := &mirrorRun{time: a.Time, size: fileSize(a.call)}
-	if run.lease, err = l.holdMirror(ctx, a); err != nil {
-		return out, err
-	}
-	if a.call.Job != nil { // each attempt reads its source again
-		run.time = l.cfg.Now()
-	}
-	a.mirror = run
+	a.mirror = &mirrorRun{size: fileSize(a.call)}
 	var listed activity
 	if _, err := l.read(ctx, record.IntegrationActivity, digest(a.integration), &listed); err != nil {
 		return out, unavailable(err)
 	}
 	var reason string
 	err = l.updateMirrorOf(ctx, a, func(s *mirrorState) {
-		reason, out.Counted = l.whyNoRemoval(a, s, listed.Runs), s.Latest.Run == a.ID
+		reason, out.Counted = whyNoRemoval(a, s, listed.Runs), s.Latest.Run == a.ID
 		out.Overtaken = s.hasOvertaken(a)
 		if reason == integrations.NotRemovedOutdated { // a user has caused the other reasons knowingly
 			l.addNotice(a, s, integrations.NotRemoved{Reason: reason})
@@ -134,47 +116,6 @@ func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, 
 	}
 	out.MayRemove = reason == ""
 	return out, nil
-}
-
-// excludeCompleteRuns holds the lease for a resent record or a direct call. Otherwise a run could clear
-// [mirrorState.PartialWrite] before that attempt has written, and the step changed would skip the row from then on.
-func (l *Ledger) excludeCompleteRuns(ctx context.Context, a *attempt) error {
-	if !a.remembers {
-		return nil
-	}
-	_, err := l.holdMirror(ctx, a)
-	return err
-}
-
-// holdMirror acquires the integration's lease, and retains it until the call ends.
-func (l *Ledger) holdMirror(ctx context.Context, a *attempt) (odb.Lease, error) {
-	lock := record.Lock{Lease: record.MirrorLease.For(digest(a.integration)), Store: l.cfg.Leases, TTL: mirrorTTL, Node: l.cfg.Node, ReleaseTimeout: storeTimeout}
-	lock.Retry = func(ctx context.Context, conflict error) error {
-		if a.control.Gone() || a.control.NoteCheckpoint() || !backoff.Sleep(ctx, mirrorPoll) {
-			return conflict
-		}
-		return nil
-	}
-	held, err := lock.Acquire(ctx)
-	if odb.KindOf(err) == odb.Conflict {
-		return held, service.Errorf(http.StatusServiceUnavailable, service.CodeCanceled, "the run has stopped while it waited for another run that mirrors the table")
-	}
-	if err != nil {
-		return held, unavailable(err)
-	}
-	renewing, stop := context.WithCancel(context.WithoutCancel(ctx))
-	var renewer sync.WaitGroup
-	renewer.Go(func() {
-		for backoff.Sleep(renewing, mirrorTTL/3) {
-			_, _ = l.cfg.Leases.RenewLease(renewing, held, mirrorTTL) //nolint:errcheck // checkRemoval notices a lost lease
-		}
-	})
-	a.call.AtEnd(func() {
-		stop()
-		renewer.Wait()
-		_ = lock.Release(ctx, held) //nolint:errcheck // otherwise it expires
-	})
-	return held, nil
 }
 
 // notePartialWrite precedes the writes of an attempt that removes no rows. Of many such attempts, only the first stores it.
@@ -199,7 +140,7 @@ func (l *Ledger) noteWrite(ctx context.Context, a *attempt, rows rowCounts) (sta
 		if ended != nil && a.call.Job != nil {
 			s.Repeatable = &question{TableID: ended.TableID, Digest: ended.Digest, Removal: integrations.Removal{ID: ended.ID, Absent: ended.Absent, At: ended.At}}
 		}
-		s.Latest = mirrorInput{Run: a.ID, Time: a.mirror.time, Size: a.mirror.size, Rows: rows, Overtaken: s.hasOvertaken(a)}
+		s.Latest = mirrorInput{Run: a.ID, Time: a.read, Size: a.mirror.size, Rows: rows, Overtaken: s.hasOvertaken(a)}
 		baseline := maps.Clone(rows)
 		for id, earlier := range s.Baseline {
 			if earlier > 0 && earlier < baseline[id] {

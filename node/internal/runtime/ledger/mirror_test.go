@@ -25,7 +25,7 @@ func mirrorCall(args string, out *string) mirrorStep {
 // mirrorAttempt runs an integration with the step changed. It stops instead of waiting for another run.
 func (r *rig) mirrorAttempt(c *service.Call, steps ...mirrorStep) error {
 	r.handle = func(ctx context.Context, c *service.Call) error {
-		_, err := c.Host(ctx, "integration.begin", []byte(`{"name":"stock","remembers":true}`))
+		_, err := c.Host(ctx, "integration.begin", []byte(`{"name":"stock","remembers":true,"overwrites":true}`))
 		for _, step := range steps {
 			if err == nil {
 				err = step(ctx, c)
@@ -34,7 +34,10 @@ func (r *rig) mirrorAttempt(c *service.Call, steps ...mirrorStep) error {
 		return err
 	}
 	c.Service = "stock.run"
-	control := &resumable.Run{Stopping: func() bool { return true }}
+	r.ledger.mu.Lock()
+	isSecond := len(r.ledger.running) > 0
+	r.ledger.mu.Unlock()
+	control := &resumable.Run{Stopping: func() bool { return isSecond }}
 	_, err := r.invoker.Invoke(resumable.With(r.t.Context(), c, control), c)
 	return err
 }

@@ -80,7 +80,7 @@ func (s *mirrorState) hasOvertaken(a *attempt) bool {
 // mirrorInput is the newest input that has started to write.
 type mirrorInput struct {
 	Run       string    `json:"run"`
-	Time      time.Time `json:"time"`
+	Time      time.Time `json:"time"`           // its age
 	Size      int64     `json:"size,omitempty"` // of a file
 	Rows      rowCounts `json:"rows"`           // before its first write
 	Confirmed rowCounts `json:"confirmed,omitempty"`

@@ -5,8 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"math"
+	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/payload/recordops"
+	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/service"
 )
 
@@ -17,6 +20,8 @@ type (
 		Keys  []string `json:"keys"`
 		Lines []uint32 `json:"lines"`
 		After int64    `json:"after"`
+
+		Claims [][]int `json:"claims"`
 	}
 	outdatedKeys struct {
 		Indexes   []int `json:"indexes"`
@@ -31,32 +36,82 @@ type (
 // allKeys is the key that an input writes if it replaces a whole table.
 const allKeys = "*"
 
-// beginWrites determines the position of an attempt's input, and whether it logs and compares the keys that it writes.
-func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *begun) {
+// newAge returns the age of input that has not been attempted before, or 0 if the integration needs none.
+func (a *attempt) newAge() int64 {
+	if a.turn == nil {
+		return 0
+	}
+	return a.turn.age
+}
+
+// setAge determines the position of an attempt's input. Input that has failed without an age has a time instead.
+func (a *attempt) setAge() {
 	resend := a.control.Resend
-	a.read = a.Started
 	switch {
 	case a.claim != nil:
-		a.read = cmp.Or(a.claim.Record.Read, a.claim.At)
-	case resend != nil && a.call.Job != nil: // it reads the current rows
-		a.read, resend = l.cfg.Now(), nil
+		a.read, a.isRepeated = cmp.Or(a.claim.Record.Read, a.claim.At), true
+	case a.call.Job != nil: // each attempt reads the current rows
+		a.Age, a.isRepeated = a.newAge(), false
 	case resend != nil && a.control.Repeat: // a new run of an old message
-		a.read = cmp.Or(resend.Failed, a.Started)
-	case resend != nil && !resend.Failed.IsZero() && a.Started.Equal(a.began): // no earlier attempt has stored the run
-		a.Started, a.read = resend.Failed, resend.Failed
+		a.read, a.isRepeated = cmp.Or(resend.Failed, a.Started), true
+	case resend != nil && !a.isRepeated:
+		a.Started = cmp.Or(resend.Failed, a.Started)
+		a.read, a.isRepeated = a.Started, true
+	case !a.isRepeated:
+		a.Age = a.newAge()
 	}
-	if !a.overwrites {
-		return
+	switch {
+	case !a.read.IsZero():
+		a.Age = a.read.UnixMicro()
+	case a.Age != 0:
+		a.read = time.UnixMicro(a.Age)
+	default:
+		a.read = a.Started
 	}
-	a.watched = l.isWatched(ctx, a)
-	if resend != nil {
-		out.Outdated = "count"
+}
+
+// beginWrites waits for the earlier attempts, unless the SDK will name its keys first. It decides whether
+// the attempt logs and compares the keys that it writes.
+func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *begun) error {
+	if a.turn == nil {
+		return nil
+	}
+	isShared := !a.Bulk && !a.remembers && !a.isRepeated
+	if out.Waits = isShared; isShared {
+		return nil
+	}
+	if err := l.awaitKeys(ctx, a, nil); err != nil {
+		return err
+	}
+	if a.isRepeated && !a.Done {
 		l.startWatch(ctx, a)
 	}
-	if resend != nil && resend.SkipOutdated {
-		out.Outdated = "hold"
-	}
 	out.Watched = a.watched
+	switch resend := a.control.Resend; {
+	case !a.isRepeated:
+	case resend != nil && !resend.SkipOutdated:
+		out.Outdated = "count"
+	case resend != nil || a.Done:
+		out.Outdated = "hold"
+	default: // comparing keys would slow each file that is merely resumed
+		err := l.withWrites(ctx, a.integration, func(log *loadedWrites) {
+			if log.latest > a.read.UnixMicro() {
+				out.Outdated = "hold"
+			}
+		})
+		if err != nil {
+			return unavailable(err)
+		}
+	}
+	return nil
+}
+
+// endWrites precedes the next attempt of the queue. The input of a run that is not done may be attempted again.
+func (l *Ledger) endWrites(ctx context.Context, a *attempt) {
+	l.forgetUnderWay(ctx, a)
+	if !a.Done && a.call.Job == nil {
+		l.startWatch(ctx, a)
+	}
 }
 
 // positionOf returns the position of a record of the attempt's input.
@@ -73,8 +128,7 @@ func (l *Ledger) logWrites(ctx context.Context, a *attempt, in commitArgs) {
 		resend.Outdated.Store(in.Outdated.Records)
 		resend.Uncertain.Store(in.Outdated.Uncertain)
 	}
-	hasFailed := in.End != nil && in.End.Error != nil && a.call.Message != nil && !a.control.Stopped()
-	if len(in.Rejected) > 0 || hasFailed {
+	if len(in.Rejected) > 0 || in.End != nil && in.End.Error != nil && a.call.Job == nil {
 		l.startWatch(ctx, a)
 	}
 	if !a.watched || len(in.Written) == 0 {
@@ -86,11 +140,31 @@ func (l *Ledger) logWrites(ctx context.Context, a *attempt, in commitArgs) {
 			written.add(keyDigest(table.Table, key), a.positionOf(table.Lines[i]))
 		}
 	}
+	l.log(ctx, a, written)
+}
+
+// compareAndLog is [Ledger.compare]. A record that it skips is as new as one that is written, so its key is logged too.
+func (l *Ledger) compareAndLog(ctx context.Context, a *attempt, in compareArgs) (any, error) {
+	out, err := l.compare(ctx, a, in)
+	compared, ok := out.(memory.Comparison)
+	if err != nil || !ok || !a.watched {
+		return out, err
+	}
+	skipped, index := writes{}, 0
+	for key := range recordops.Digests(in.Digests) {
+		if _, hasPassed := slices.BinarySearch(compared.Passed, index); !hasPassed {
+			skipped.add(key, position{micros: a.read.UnixMicro()})
+		}
+		index++
+	}
+	l.log(ctx, a, skipped)
+	return out, nil
+}
+
+func (l *Ledger) log(ctx context.Context, a *attempt, written writes) {
 	l.writes.buffer(a.integration, written)
 	if a.Bulk {
-		l.writes.busy.Lock()
-		defer l.writes.busy.Unlock()
-		_ = l.saveWrites(ctx, a.integration) // retried in the background
+		_ = l.flushWritesOf(ctx, a.integration) // retried in the background
 	}
 }
 
@@ -108,7 +182,7 @@ func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMes
 	own.micros = cmp.Or(in.After, own.micros)
 	out := outdatedKeys{Indexes: []int{}}
 	if !a.watched || l.hasOlderMember() {
-		last, _, err := l.lastWriter(ctx, a.integration)
+		last, _, err := l.lastWriter(ctx, a.integration, a.ID)
 		if err != nil {
 			return nil, unavailable(err)
 		}
@@ -119,7 +193,8 @@ func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMes
 		out.Uncertain = out.Uncertain || isLater(unknownKey)
 		isReplaced := isLater(keyDigest(in.Table, allKeys))
 		for i, key := range in.Keys {
-			if isReplaced || isLater(keyDigest(in.Table, key)) {
+			wasSkipped := i < len(in.Claims) && a.memory != nil && slices.ContainsFunc(a.memory.KeysOf(in.Claims[i]), isLater)
+			if isReplaced || wasSkipped || isLater(keyDigest(in.Table, key)) {
 				out.Indexes = append(out.Indexes, i)
 			}
 		}
@@ -138,7 +213,7 @@ func (l *Ledger) LastWrite(ctx context.Context, integration string) (last time.T
 		return last, false, false, err
 	}
 	if !logged || l.hasOlderMember() {
-		last, found, err = l.lastWriter(ctx, integration)
+		last, found, err = l.lastWriter(ctx, integration, "")
 		return last, found, logged, err
 	}
 	err = l.withWrites(ctx, integration, func(log *loadedWrites) { last = time.UnixMicro(log.latest) })

@@ -75,6 +75,8 @@ type header struct {
 	Chunks    int                 `json:"chunks,omitempty"`    // entries with further marks
 	Allocated int                 `json:"allocated,omitempty"` // chunks, including those of an earlier run of the message
 
+	Age int64 `json:"age,omitempty"` // see [ageState]; only if the integration overwrites by key
+
 	HasResponses bool `json:"has_responses,omitempty"` // it or an earlier run of the message has stored any
 
 	TruncationReported bool `json:"truncation_reported,omitempty"` // an attempt has failed with that reason

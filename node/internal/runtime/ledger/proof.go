@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"slices"
-	"time"
 
 	"signalbox.internal/node/wire/integrations"
 )
@@ -106,12 +105,9 @@ func (in mirrorInput) isConfirmed(t absentRows) bool {
 	return t.Absent*100 <= in.Confirmed[t.ID]*(100+confirmedMargin)
 }
 
-// maxClockError is how far another node's clock may be ahead.
-const maxClockError = time.Minute
-
 // whyNoRemoval returns a reason of [integrations.NotRemoved] that is known before the input is read, or "".
 // It assigns a waiting sample to its run.
-func (l *Ledger) whyNoRemoval(a *attempt, s *mirrorState, runs []listedRun) string {
+func whyNoRemoval(a *attempt, s *mirrorState, runs []listedRun) string {
 	if a.file == "" {
 		return ""
 	}
@@ -120,8 +116,7 @@ func (l *Ledger) whyNoRemoval(a *attempt, s *mirrorState, runs []listedRun) stri
 		s.Samples[i].Run = a.ID
 	}
 	isLatest := s.Latest.Run == a.ID
-	// A clock that was wrong must not stop all later removals.
-	isNewer := s.Latest.Time.After(a.Time) && (isResend || s.Latest.Time.Before(l.cfg.Now().Add(maxClockError)))
+	isNewer := a.isRepeated && s.Latest.Time.After(a.read)
 	// Runs from before the table was mirrored are only in the activity.
 	wroteLater := func(r listedRun) bool { return r.ID != a.ID && r.Started.After(a.Started) && r.Counts.Written > 0 }
 	switch e := a.call.Exchange; {
@@ -132,7 +127,7 @@ func (l *Ledger) whyNoRemoval(a *attempt, s *mirrorState, runs []listedRun) stri
 	case e != nil && e.Correction != nil, isLatest && s.Latest.Size != a.mirror.size:
 		s.Question = nil
 		if !isLatest { // an older file must not remove what it writes
-			s.Latest = mirrorInput{Run: a.ID, Time: a.Time, Size: correctedSize}
+			s.Latest = mirrorInput{Run: a.ID, Time: a.read, Size: correctedSize}
 		}
 		return integrations.NotRemovedCorrection
 	}

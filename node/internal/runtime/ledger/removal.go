@@ -46,7 +46,7 @@ func (l *Ledger) checkRemoval(ctx context.Context, a *attempt, e evidence) (bool
 		a.control.NoteFinal()
 		return false, service.Errorf(http.StatusConflict, integrations.CodeRemovalUnconfirmed, "%s", describeQuestion(asked, v.ask.Doubt))
 	}
-	if _, err := l.cfg.Leases.RenewLease(ctx, a.mirror.lease, mirrorTTL); err != nil || v.overtaken {
+	if v.overtaken {
 		return false, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "another run may have written the mirrored table meanwhile, so no rows were removed; the run will be retried")
 	}
 	return true, nil

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -15,62 +16,61 @@ import (
 const watchID = "a"
 
 type watch struct {
-	Service string    `json:"service"`
+	Service string    `json:"service"` // empty if it only follows the failure of a node
 	Since   time.Time `json:"since"`
 }
 
-type cachedWatch struct {
-	active bool
-	at     time.Time
-}
-
-func (l *Ledger) cacheWatch(integration string, active bool) {
-	l.writes.mu.Lock()
-	defer l.writes.mu.Unlock()
-	l.writes.watches[integration] = cachedWatch{active, l.cfg.Now()}
-}
-
-// isWatched reports whether an attempt must log its writes. Single messages share one read per [flushEvery].
-func (l *Ledger) isWatched(ctx context.Context, a *attempt) bool {
-	l.writes.mu.Lock()
-	cached := l.writes.watches[a.integration]
-	l.writes.mu.Unlock()
-	if l.cfg.ODBDown() || !a.Bulk && a.control.Resend == nil && l.cfg.Now().Sub(cached.at) < flushEvery {
-		return cached.active
-	}
-	active, err := l.read(ctx, writesCursor(a.integration), watchID, &watch{})
-	if err != nil {
-		return true // a log without a watch is pruned
-	}
-	l.cacheWatch(a.integration, active)
-	return active
+// watchStart describes the writes that a log lacks.
+type watchStart struct {
+	service   string
+	exceptRun string // its writes do not matter
+	gapLimit  int64  // no run with a higher age has written without a watch
+	lost      int64  // the highest age of a run whose logged keys may be lost, or 0
 }
 
 func (l *Ledger) hasOlderMember() bool { return l.cfg.LacksWriteLog != nil && l.cfg.LacksWriteLog() }
 
-// startWatch makes the runs of an integration log their writes, because it has unresolved input. If that fails, a
-// resend of the input finds that its keys cannot be compared.
+// startWatch makes the runs of an integration log their writes, because the attempt's input may be attempted again.
+// If that fails, a resend of the input finds that its keys cannot be compared.
 func (l *Ledger) startWatch(ctx context.Context, a *attempt) {
-	if !a.overwrites || a.watched || l.cfg.ODBDown() || l.hasOlderMember() {
+	if a.turn == nil || l.hasOlderMember() {
 		return
 	}
-	// The gap is determined last, so that it includes the runs that start meanwhile. Until then, it covers all runs.
-	cursor, now := writesCursor(a.integration), l.cfg.Now()
-	provisional := writes{unknownKey: {micros: now.Add(flushEvery).UnixMicro()}}.chunks(now)
-	if l.write(ctx, cursor, append(provisional, entryOf(watchID, watch{Service: a.Service, Since: now}))) != nil {
-		return
-	}
-	a.watched = true
-	l.cacheWatch(a.integration, true)
-	if last, _, err := l.lastWriter(ctx, a.integration); err == nil {
-		gap := writes{unknownKey: {micros: max(last.UnixMicro(), 0)}}.chunks(l.cfg.Now())
-		_ = l.write(ctx, cursor, append(gap, odb.CursorEntry{Key: provisional[0].Key}))
-	}
+	start := watchStart{service: a.Service, exceptRun: a.ID, gapLimit: a.turn.oldestAge() - 1}
+	a.watched = a.turn.tenure.watch(ctx, a.read.UnixMicro(), start) == nil
 }
 
-// lastWriter returns the start of the latest run that has or may have written records. found is false if the
-// integration has never run.
-func (l *Ledger) lastWriter(ctx context.Context, integration string) (last time.Time, found bool, err error) {
+// storeWatch starts or renews the watch. The caller holds the integration's lease.
+func (l *Ledger) storeWatch(ctx context.Context, integration string, start watchStart) error {
+	if l.cfg.ODBDown() {
+		return errODBDown
+	}
+	cursor := writesCursor(integration)
+	var earlier watch
+	isActive, err := l.read(ctx, cursor, watchID, &earlier)
+	if err != nil {
+		return err
+	}
+	gap := start.lost
+	if !isActive {
+		last, _, err := l.lastWriter(ctx, integration, start.exceptRun)
+		if err != nil {
+			return err
+		}
+		gap = max(gap, min(last.UnixMicro(), start.gapLimit))
+	}
+	now := l.cfg.Now()
+	entries := []odb.CursorEntry{entryOf(watchID, watch{Service: cmp.Or(start.service, earlier.Service), Since: now})}
+	if gap > 0 {
+		entries = append(entries, writes{unknownKey: {micros: gap}}.chunks(now)...)
+		l.unloadWrites(integration)
+	}
+	return l.write(ctx, cursor, entries)
+}
+
+// lastWriter returns the start of the latest run, except one, that has or may have written records. found is false
+// if the integration has never run.
+func (l *Ledger) lastWriter(ctx context.Context, integration, exceptRun string) (last time.Time, found bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	if err := l.flush(ctx); err != nil {
@@ -80,7 +80,7 @@ func (l *Ledger) lastWriter(ctx context.Context, integration string) (last time.
 	found, err = l.read(ctx, record.IntegrationActivity, digest(integration), &s)
 	last = s.Unlisted
 	for _, r := range s.Runs {
-		if r.counts().Written > 0 || r.State == integrations.RunRunning {
+		if r.ID != exceptRun && (r.counts().Written > 0 || r.State == integrations.RunRunning) {
 			last = instant.Latest(last, r.Started)
 		}
 	}

@@ -30,7 +30,7 @@ const (
 	unknownKey uint64 = 0
 )
 
-// position orders the records of an integration: by the time when their input was first read, and then by line.
+// position orders the records of an integration: by the age of their input (see [ageState]), and then by line.
 type position struct {
 	micros int64
 	line   uint32
@@ -92,6 +92,11 @@ type loadedWrites struct {
 	at     time.Time
 }
 
+func (log *loadedWrites) note(key uint64, at position) {
+	log.add(key, at)
+	log.latest = max(log.latest, at.micros)
+}
+
 // load reads the chunks that follow those that it has.
 func (l *Ledger) load(ctx context.Context, cursor record.Cursor, log *loadedWrites) error {
 	for {
@@ -107,8 +112,7 @@ func (l *Ledger) load(ctx context.Context, cursor record.Cursor, log *loadedWrit
 			log.chunks = append(log.chunks, e.Key)
 			for data := e.Value; len(data) >= writeSize; data = data[writeSize:] {
 				at := position{int64(binary.BigEndian.Uint64(data[8:])), binary.BigEndian.Uint32(data[16:])} //nolint:gosec // see chunks
-				log.add(binary.BigEndian.Uint64(data), at)
-				log.latest = max(log.latest, at.micros)
+				log.note(binary.BigEndian.Uint64(data), at)
 			}
 			if len(log.writes) > MaxWrittenKeys*3/2 {
 				log.trim(MaxWrittenKeys)
@@ -121,7 +125,6 @@ func (l *Ledger) load(ctx context.Context, cursor record.Cursor, log *loadedWrit
 type writeLogs struct {
 	mu      sync.Mutex
 	unsaved map[string]writes
-	watches map[string]cachedWatch
 
 	busy   sync.Mutex // held during I/O; guards loaded
 	loaded map[string]*loadedWrites
@@ -168,8 +171,28 @@ func (l *Ledger) saveWrites(ctx context.Context, integration string) error {
 	err := l.appendWrites(ctx, writesCursor(integration), taken)
 	if err != nil {
 		l.writes.buffer(integration, taken)
+		return err
 	}
-	return err
+	// The chunks of a node whose clock is behind precede those that were loaded.
+	if log := l.writes.loaded[integration]; log != nil {
+		for key, at := range taken {
+			log.note(key, at)
+		}
+	}
+	return nil
+}
+
+func (l *Ledger) flushWritesOf(ctx context.Context, integration string) error {
+	l.writes.busy.Lock()
+	defer l.writes.busy.Unlock()
+	return l.saveWrites(ctx, integration)
+}
+
+// unloadWrites makes the next comparison read the whole log.
+func (l *Ledger) unloadWrites(integration string) {
+	l.writes.busy.Lock()
+	defer l.writes.busy.Unlock()
+	delete(l.writes.loaded, integration)
 }
 
 // flushWrites stores all buffered writes, and frees the logs that resends have loaded.

@@ -79,6 +79,7 @@ func (r *recorder) ledger(preview *IntegrationPreview) map[string]service.Operat
 			return begun, nil
 		},
 		"integration.checkTable":     func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil },
+		"integration.forgetQueued":   func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil },
 		"integration.marked":         func(context.Context, *service.Call, json.RawMessage) (any, error) { return []int{}, nil },
 		"integration.mirror":         func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil }, // a trial removes no rows
 		"integration.isTruncated":    func(context.Context, *service.Call, json.RawMessage) (any, error) { return false, nil },

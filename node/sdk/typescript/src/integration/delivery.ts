@@ -7,9 +7,10 @@ import { Incomplete, Invalid, Unconfirmed } from "./errors";
 import { type Item, type Problem, problemOf } from "./item";
 import { LateDelivery } from "./latedelivery";
 import { isFinalKey } from "./latemapping";
+import { ledger } from "./node";
 import { type Phase, targetsOf } from "./order";
 import { dueFor, identifyResults, type Outlet, placeOf, reopenDisplaced, resultIDsOf } from "./outlet";
-import type { WriteLog } from "./outdated";
+import type { OutdatedRecords, WriteLog } from "./outdated";
 import type { Plan } from "./plan";
 import { type Progress, resultScope } from "./progress";
 import type { Reopened } from "./reopened";
@@ -31,6 +32,8 @@ export interface DeliveryOptions {
   onSent: (item: Item) => void;
   metaOf: (item: Item) => Meta;
   writeLog: WriteLog;
+  /** Set if later input may have written the keys of this one. */
+  outdated: OutdatedRecords | undefined;
   /** Set if the input may contain records that earlier runs have rejected. */
   reopened: Reopened | undefined;
   /** Set if the attempt may remove rows from mirrored tables. */
@@ -60,6 +63,8 @@ export class Delivery {
   private readonly tracked: Outlet[];
   /** The tables that can mark the query's rows. */
   private readonly marking: Outlet[];
+  /** The node stores the claims of the step `changed`. */
+  private readonly remembers: boolean;
   private readonly earlyMarks: EarlyMarks | undefined;
   /** Set if a target has `response`. */
   private readonly late: LateDelivery | undefined;
@@ -78,6 +83,7 @@ export class Delivery {
     this.outlets = outlets;
     this.phases = phases;
     this.ordered = ordered;
+    this.remembers = plan.remembers && run.remembers === true;
     const identities = progress.identify(integration.targets, resend?.state.targets);
     for (let i = 0; i < outlets.length; i++) outlets[i]!.identity = identities[i]!;
     for (let i = 1; i < phases.length; i++) this.deferred.push(new Spool());
@@ -219,6 +225,7 @@ export class Delivery {
   private mapLate(items: Item[], producer: Outlet): boolean {
     this.late!.complete(producer, items, (item, problem) => { this.setProblem(item, problem); });
     if (!this.options.resend) rejectRerouted(this.outlets, items, this.options.strict, producer);
+    this.options.outdated?.check(items); // a response can be part of a key
     return !this.options.strict || !items.some((item) => item.problem && !item.listed && !item.blocked);
   }
 
@@ -284,9 +291,10 @@ export class Delivery {
       const send = (outlet.send ??= (outlet.writer as RequestWriter).start(this.run));
       const key = this.options.reopened?.requestKey(item, outlet, id) ?? this.requestKey(item, outlet, id);
       this.progress.flush();
+      const remembered = this.remembers ? ledger.sending({ claims: item.claims ?? [] }) : "";
       let response: unknown;
       try {
-        response = send(results[i], key);
+        response = send(results[i], key, remembered === "" ? undefined : `${remembered}/${resultIDsOf(outlet, item).indexOf(id)}`);
       } catch (error) {
         // A resend has only this record, so its IDs do not count the equal requests of others.
         const alone = this.run.records.identify(resultScope(outlet.identity), item.results![outlet.index]!, true);
@@ -301,6 +309,7 @@ export class Delivery {
       }
       if (outlet.response) this.late!.add(item, outlet, id, response);
       outlet.received.add(id);
+      if (i === 0) this.options.writeLog.add(outlet, outlet.index, [item]);
       this.options.reopened?.advance(outlet, [item]);
       this.once = true;
       this.progress.mark(outlet.identity, i === results.length - 1 ? ids : [], [id], resend?.input);
@@ -326,6 +335,7 @@ export class Delivery {
   /** Writes the items that the tables accept, in one transaction if possible, and rejects the others. */
   private writeTables(items: Item[], stage: TableStage): void {
     if (this.stopped) return;
+    if (this.remembers) ledger.sending({ claims: items.flatMap((item) => item.claims ?? []) });
     if (!stage.canUndo(items)) {
       this.writeSingly(items, stage);
       return;

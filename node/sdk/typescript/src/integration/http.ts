@@ -89,6 +89,12 @@ function allowingLarge({ returnsResponse, successWhen }: RequestTargetOptions, s
   };
 }
 
+/** A request with neither placeholders nor a query may name its resource in its body. */
+function resourceOf(placeholders: readonly string[], { params = {}, query }: Data): string | undefined {
+  const values = placeholders.length > 0 ? placeholders.map((name) => String(params[name])) : Object.entries(withoutNulls(query)).map(String).sort();
+  return values.length > 0 ? JSON.stringify(values) : undefined;
+}
+
 /** Sends each result, `{ params, query, headers, json | blob }`, as a request with an Idempotency-Key. */
 export function toHttp(options: HttpTargetOptions): Writer {
   const { connection, method, path = "", mediaType = "", errorResponse = "reject", successWhen } = options;
@@ -97,6 +103,7 @@ export function toHttp(options: HttpTargetOptions): Writer {
     kind: "request",
     check: (result) => { checkRequest(placeholders, result); },
     start: (run) => allowingLarge(options, (result, key) => repeating(connection, () => request(options, run, result, key))),
+    ...(/^(PUT|PATCH)$/i.test(method) && { resource: { name: path, keyOf: (result) => resourceOf(placeholders, result) } }),
   };
   return withIntent(writer, { kind: "http", settings: { connection, method, path, media_type: mediaType, error_response: errorResponse }, successWhen });
 }

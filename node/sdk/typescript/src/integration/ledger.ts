@@ -54,6 +54,8 @@ export interface TableKeys {
   table: string;
   keys: string[];
   lines: number[];
+  /** For a comparison of the keys of the step `changed`: the claims of each one's record. */
+  claims?: number[][];
 }
 
 /** The result of integration.begin. */
@@ -77,7 +79,9 @@ export interface Begun {
   open?: boolean;
   /** The integration has unresolved input, so the node needs the keys that it overwrites. */
   watched?: boolean;
-  /** What a resend does with outdated records. */
+  /** Earlier runs may still be writing, so `awaitTurn` must precede the first write. */
+  waits?: boolean;
+  /** What a repeated input does with outdated records. */
   outdated?: "count" | "hold";
   /** Nothing is written. `records` replaces the source, and `meta` the metadata. */
   preview?: { records?: Data[]; meta?: object };
@@ -125,5 +129,11 @@ export interface Ledger {
   reopen: (args: { ids: string[]; origin: string }) => { index: number; busy?: boolean; entries?: OpenEntry[] }[];
   /** Returns the indexes of the keys that later input has written. With `uncertain`, it may have written any other. `after` replaces the time of the attempt's input. */
   outdated: (args: TableKeys & { after?: number }) => { indexes: number[]; uncertain?: boolean };
+  /** Waits for the earlier runs that may write one of the keys, which must be all that this run writes. Without keys, it waits for all. Returns `Begun.watched`. */
+  awaitTurn: (args: { keys?: TableKeys[] }) => boolean;
+  /** Precedes each write of records with these claims of the step `changed`. For a single one, it returns the ID of its key. */
+  sending: (args: { claims: number[] }) => string;
+  /** Makes the integration of a queue forget the key with that ID. */
+  forgetQueued: (args: { key: string }) => void;
   commit: (args: Commit) => void;
 }

@@ -207,7 +207,7 @@ export function message(
       if (all.length > 1 || checksOneRecord) checkNotation(run, { format: "json", records: options.records }, "");
       for (let i = 0; i < all.length; i += batchSize) {
         const records = asObjects(all.slice(i, i + batchSize), format);
-        yield { records, changed: check(records) };
+        yield { records, changed: check(records), isWhole: all.length <= batchSize };
       }
     }
   }

@@ -22,6 +22,9 @@ export const ledger: Ledger = {
   responses: (args) => host("integration.responses", args) as (string | null)[],
   reopen: (args) => host("integration.reopen", args) as ReturnType<Ledger["reopen"]>,
   outdated: (args) => host("integration.outdated", args) as ReturnType<Ledger["outdated"]>,
+  awaitTurn: (args) => host("integration.awaitTurn", args) === true,
+  sending: (args) => host("integration.sending", args) as string,
+  forgetQueued: (args) => { host("integration.forgetQueued", args); },
   commit: (args) => { host("integration.commit", args); },
 };
 

@@ -1,21 +1,30 @@
-// Logs the keys that a run overwrites, and finds the resent records whose keys later input has written.
+// Logs the keys that a run overwrites, and finds the records of a repeated input whose keys later input has written.
 import { remembers } from "./changed";
 import { Invalid } from "./errors";
 import type { Item } from "./item";
 import type { Begun, TableKeys } from "./ledger";
 import { ledger } from "./node";
 import type { Progress } from "./progress";
-import type { Integration, Target } from "./types";
+import type { Data, Integration, Target } from "./types";
 
 const changedTable = "$changed";
 
-const hasKey = ({ writer }: Target): boolean => writer.kind === "table" && writer.keyOf !== undefined;
+/** Returns what derives the key of a result, if the target overwrites by key. */
+const keyerOf = ({ writer }: Target): ((result: Data) => unknown) | undefined => {
+  if (writer.kind === "table") return writer.keyOf;
+  return writer.kind === "request" ? writer.resource?.keyOf : undefined;
+};
+
+const hasKey = (target: Target): boolean => keyerOf(target) !== undefined;
 
 /** Reports whether a record can overwrite an earlier one. */
 export const overwrites = (integration: Integration): boolean => integration.targets.some(hasKey) || remembers(integration);
 
 /** It omits the connection, which can be renamed. */
-const tableOf = ({ writer, name }: Target): string => (writer.kind === "table" ? writer.table : undefined) ?? name;
+function tableOf({ writer, name }: Target): string {
+  if (writer.kind === "request") return writer.resource?.name ?? name;
+  return (writer.kind === "table" ? writer.table : undefined) ?? name;
+}
 
 interface ItemKeys {
   keys: TableKeys;
@@ -34,9 +43,9 @@ export function isWrittenAfter({ changedKey }: Item, after: number): boolean {
   return changedKey !== undefined && ledger.outdated({ table: changedTable, keys: [JSON.stringify(changedKey)], lines: [], after }).indexes.length > 0;
 }
 
-/** Returns the keys that a table has received or will receive. */
+/** Returns the keys that a target has received or will receive. */
 function keysOf(target: Target, index: number, items: Item[]): ItemKeys {
-  const keyOf = target.writer.kind === "table" ? target.writer.keyOf! : String;
+  const keyOf = keyerOf(target)!;
   const keys: TableKeys = { table: tableOf(target), keys: [], lines: [] };
   const owners: Item[] = [];
   for (let i = 0, n = items.length; i < n; i++) {
@@ -45,6 +54,7 @@ function keysOf(target: Target, index: number, items: Item[]): ItemKeys {
     if (!results || item.listed || (item.problem && !item.delivered?.includes(target.name))) continue;
     for (let j = 0; j < results.length; j++) {
       const key = keyOf(results[j]);
+      if (key === undefined) continue;
       keys.keys.push(typeof key === "string" ? key : JSON.stringify(key));
       keys.lines.push(item.line);
       owners.push(item);
@@ -57,22 +67,32 @@ function keysOf(target: Target, index: number, items: Item[]): ItemKeys {
 export class WriteLog {
   private readonly progress: Progress;
   private watched: boolean;
+  private waits: boolean;
   /** The writes of the current batch. They matter if the batch turns out to have the first rejection. */
   private recent: [target: Target, index: number, items: Item[]][] = [];
 
   constructor(begun: Begun, progress: Progress) {
     this.progress = progress;
     this.watched = begun.watched === true;
+    this.waits = begun.waits === true;
   }
 
-  /** Call it after a table has accepted the valid ones of some items. */
+  /** Call it before each batch is written. If that is the whole input, runs with other keys need not wait for each other. */
+  awaitTurn(targets: readonly Target[], whole: Item[] | undefined): void {
+    if (!this.waits) return;
+    const keys = whole && targets.flatMap((target, index) => (hasKey(target) ? [keysOf(target, index, whole).keys] : []));
+    this.watched = ledger.awaitTurn(keys ? { keys } : {});
+    this.waits = false;
+  }
+
+  /** Call it after a target has accepted the valid ones of some items. */
   add(target: Target, index: number, items: Item[]): void {
     if (!hasKey(target)) return;
     if (this.watched) (this.progress.pending.written ??= []).push(keysOf(target, index, items).keys);
     else this.recent.push([target, index, items.slice()]);
   }
 
-  /** Call it after a complete input. It has decided about every row of the mirrored tables, also those that it lacks. */
+  /** Call it once a complete input writes. It decides about every row of the mirrored tables, also those that it lacks. */
   addMirrors(targets: readonly Target[]): void {
     if (!this.watched) return;
     const mirrors = targets.filter(({ writer }) => writer.kind === "table" && writer.mirroring !== undefined);
@@ -91,12 +111,15 @@ export class WriteLog {
   }
 }
 
-/** Compares the records of a resend with the keys that later input has written. */
+/** Compares the records of a repeated input with the keys that later input has written. */
 export class OutdatedRecords {
   private readonly begun: Begun;
   private readonly targets: readonly Target[];
   private readonly progress: Progress;
   private readonly found = { records: 0, uncertain: false };
+  private readonly counted = new WeakSet<Item>();
+  /** Whether a record is withheld from all targets. */
+  private anyWithheld = false;
 
   constructor(begun: Begun, integration: Integration, progress: Progress) {
     this.begun = begun;
@@ -104,24 +127,24 @@ export class OutdatedRecords {
     this.progress = progress;
   }
 
-  /** Counts the outdated items of a batch, and withholds them from all targets if the operator has asked for that. */
+  /** Counts the outdated items of a batch, and withholds them unless the operator has asked to overwrite newer values. */
   check(items: Item[]): void {
-    const outdated = new Set<Item>();
-    const due = items.filter((item) => !item.problem && (this.begun.resend !== undefined || this.isDue(item)));
-    const tables = this.targets.flatMap((target, index) => (hasKey(target) ? [keysOf(target, index, due)] : []));
-    for (const { keys, owners } of [...tables, changedKeysOf(due)]) {
-      if (owners.length === 0) continue;
-      const { indexes, uncertain = false } = ledger.outdated(keys);
-      for (const item of uncertain ? owners : indexes.map((i) => owners[i]!)) outdated.add(item);
-      this.found.uncertain ||= uncertain && indexes.length < owners.length;
+    const isResent = this.begun.resend !== undefined;
+    const valid = items.filter((item) => !item.problem);
+    const changed = changedKeysOf(valid.filter((item) => isResent || this.isDue(item)));
+    changed.keys.claims = changed.owners.map(({ claims = [] }) => claims);
+    for (const item of this.find(changed)) this.withhold(item);
+    for (const [index, target] of this.targets.entries()) {
+      if (!hasKey(target)) continue;
+      const due = valid.filter((item) => isResent || !item.delivered?.includes(target.name));
+      for (const item of this.find(keysOf(target, index, due))) this.withhold(item, target);
     }
-    if (outdated.size === 0) return;
-    for (const item of outdated) this.found.records += item.count ?? 1;
-    this.progress.pending.outdated = this.found;
-    if (this.begun.outdated !== "hold") return;
-    if (this.begun.resend) this.requireNoneHeld(); // a rejected record is delivered as a whole
-    for (const item of outdated) item.listed = true;
-    this.progress.any = true;
+    if (isResent) this.requireNoneHeld(); // a rejected record is delivered as a whole
+  }
+
+  /** Call it before the files and mails of the whole run are delivered, which must not lack a record. */
+  requireAllCollected(): void {
+    if (this.anyWithheld) this.requireNoneHeld();
   }
 
   /** Throws Invalid, so that the message stays unresolved with those records. */
@@ -131,6 +154,24 @@ export class OutdatedRecords {
     const subject = records === 1 ? "1 record was held back" : `${records} records were held back`;
     const cause = `later input ${uncertain ? "may have" : "has"} written ${records === 1 ? "its key" : "their keys"}`;
     throw new Invalid(`${subject}, because ${cause}; discard the message to retain the newer values, or resend it anyway to overwrite them`);
+  }
+
+  private find({ keys, owners }: ItemKeys): Item[] {
+    if (owners.length === 0) return [];
+    const { indexes, uncertain = false } = ledger.outdated(keys);
+    this.found.uncertain ||= uncertain && indexes.length < owners.length;
+    return uncertain ? owners : indexes.map((i) => owners[i]!);
+  }
+
+  /** The targets without the key still receive the record, unless they may depend on the response of `target`. */
+  private withhold(item: Item, target?: Target): void {
+    if (!this.counted.has(item)) this.found.records += item.count ?? 1;
+    this.counted.add(item);
+    this.progress.pending.outdated = this.found;
+    if (this.begun.outdated !== "hold" || this.begun.resend) return;
+    this.progress.any = true;
+    if (target === undefined || target.response || this.targets.every(hasKey)) item.listed = this.anyWithheld = true;
+    else (item.delivered ??= []).push(target.name);
   }
 
   private isDue({ results, delivered }: Item): boolean {

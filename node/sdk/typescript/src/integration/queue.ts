@@ -2,11 +2,12 @@
 import { type Ctx, ServiceError } from "@signalbox/sdk";
 import { Incomplete, Invalid } from "./errors";
 import { extendedIntent, withIntent } from "./intent";
+import { ledger } from "./node";
 import { checkNoBlob, rejecting, unsendable } from "./refusal";
 import { run } from "./run";
 import type { Counts, Data, Integration, RequestWriter, Target, Writer } from "./types";
 
-/** What both ends of a queue know. Its messages are `{ [kind]: result }`. */
+/** What both ends of a queue know. Its messages are `{ [kind]: result }`, with `remembered` after the step `changed`. */
 export interface QueueOptions {
   /** Of its topic and its service. */
   name: string;
@@ -35,8 +36,9 @@ export function toQueue({ name, kind, writer }: QueueOptions): Writer {
     },
     ...(checkPreview && { checkPreview }),
     ...(show && { show }),
-    start: ({ ctx }) => (result: Data, key: string) => {
-      rejecting(unsendable, () => ctx.publish(name, { [kind]: result }, { id: key }));
+    resource: (writer as RequestWriter).resource,
+    start: ({ ctx }) => (result: Data, key: string, remembered?: string) => {
+      rejecting(unsendable, () => ctx.publish(name, { [kind]: result, remembered }, { id: key }));
     },
   }, extendedIntent(writer, { queue: true }));
 }
@@ -46,30 +48,44 @@ function resultOf(message: Data, kind: string): Data {
   return message[kind];
 }
 
-/** The integration that delivers a queue, and its receiver's rejection of the current message. */
+/** The integrations that deliver a queue, and what is known of the current message. */
 interface Sender {
-  integration: Integration;
+  plain: Integration;
+  /** For a message with a remembered key. */
+  keyed: Integration;
+  /** The ID of that key, and the result's place among those of its record. */
+  remembered: string | undefined;
   rejection: Invalid | undefined;
 }
 
 const senders = new WeakMap<Queue, Sender>();
 
 function newSender({ name, kind, writer, onReject = "continue" }: Queue): Sender {
+  const { resource } = writer as RequestWriter;
+  const forget = (): void => {
+    if (sender.remembered !== undefined) ledger.forgetQueued({ key: sender.remembered.split("/")[0]! });
+  };
   const start: RequestWriter["start"] = (info) => {
     const send = (writer as RequestWriter).start(info);
     return (result, key) => {
+      if (info.overwritesNewer) forget();
       try {
         send(result, key);
       } catch (error) {
+        if (error instanceof Invalid) forget();
         // The receiver may have an incomplete delivery, so no later message may follow it.
         if (error instanceof Invalid && !(error instanceof Incomplete)) sender.rejection = error;
         throw error;
       }
     };
   };
-  const observed = withIntent({ ...writer, kind: "request", start }, extendedIntent(writer, { on_reject: onReject }));
-  const target: Target = { name, map: (message) => [resultOf(message, kind)], writer: observed };
-  const sender: Sender = { integration: { name, source: (_, input) => [{ records: [input] }], targets: [target], onInvalid: "fail" }, rejection: undefined };
+  const integrationOf = (overwritten: RequestWriter["resource"]): Integration => {
+    const observed = withIntent({ ...writer, kind: "request", start, resource: overwritten }, extendedIntent(writer, { on_reject: onReject }));
+    const target: Target = { name, map: (message) => [resultOf(message, kind)], writer: observed };
+    return { name, source: (_, input) => [{ records: [input] }], targets: [target], onInvalid: "fail" };
+  };
+  const keyed = integrationOf({ name: resource?.name ?? name, keyOf: (result) => resource?.keyOf(result) ?? sender.remembered });
+  const sender: Sender = { plain: integrationOf(resource), keyed, remembered: undefined, rejection: undefined };
   return sender;
 }
 
@@ -80,8 +96,10 @@ function newSender({ name, kind, writer, onReject = "continue" }: Queue): Sender
 export function deliverQueued(ctx: Ctx, input: unknown, queue: Queue): Counts {
   const sender = senders.get(queue) ?? newSender(queue);
   senders.set(queue, sender);
+  const remembered: unknown = (input as Data)?.remembered;
+  sender.remembered = typeof remembered === "string" ? remembered : undefined;
   try {
-    return run(ctx, input, sender.integration);
+    return run(ctx, input, sender.remembered === undefined ? sender.plain : sender.keyed);
   } catch (error) {
     const { rejection } = sender;
     if (rejection === undefined || !ServiceError.is(error) || error.code !== "invalid_record") throw error;

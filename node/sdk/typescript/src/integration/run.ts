@@ -81,6 +81,8 @@ class Attempt implements ItemDetails {
   private ahead: Item[] = [];
   /** Passed to the targets, but not yet accounted for. */
   private open: Item[] = [];
+  /** Whether the current batch has all that the run writes. */
+  private isWhole = false;
 
   constructor(info: RunInfo, integration: Integration, plan: Plan, begun: Begun) {
     const senderWaits = info.ctx.message === null && info.ctx.job === null;
@@ -153,8 +155,8 @@ class Attempt implements ItemDetails {
     const onSent = (item: Item): void => { account.countSent(item); };
     if (this.mayRepeat && !info.consumes) this.reopened = new Reopened(info, integration, this.progress, pipeline.comparison);
     if (this.mirror) this.blocked = new BlockedRecords(this.plan, this.strict, () => { this.removeAbsent(); });
-    const { scope, strict, writeLog, reopened, blocked } = this;
-    this.delivery = new Delivery(info, integration, this.plan, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, reopened, blocked });
+    const { scope, strict, writeLog, outdated, reopened, blocked } = this;
+    this.delivery = new Delivery(info, integration, this.plan, this.progress, { scope, strict, resend, onSent, metaOf: (item) => pipeline.metaOf(item), writeLog, outdated, reopened, blocked });
     this.mirror?.open(info, (item) => pipeline.metaOf(item));
     this.repeatedKeys = new RepeatedKeys(info, integration.targets);
     if (pipeline.comparison) pipeline.comparison.onSkipped = (others) => { this.repeatedKeys.reserve(others); };
@@ -173,10 +175,12 @@ class Attempt implements ItemDetails {
       this.overlap.end(); // its error precedes one of the next batch
     }
     account.requireValid();
-    this.outdated?.requireNoneHeld();
+    this.outdated?.requireAllCollected();
+    writeLog.awaitTurn(integration.targets, undefined);
     if (pipeline.read === 0 && !excluded && integration.onEmpty === "fail") throw new Invalid("the input has no records; check the system that sends it");
     if (this.plan.files.length > 0 || blocked) for (const items of this.delivery.finish(integration.onEmpty === "write" && !this.resend)) this.pass(items);
     account.settleCollected("written");
+    this.outdated?.requireNoneHeld();
     this.removeAbsent();
     this.mirror?.finish(pipeline.comparison);
     if (this.mirror && pipeline.read > 0) this.writeLog.addMirrors(integration.targets);
@@ -211,6 +215,7 @@ class Attempt implements ItemDetails {
       this.overlap.settle(); // the counts of the previous batch must not include them
       this.account.count("skipped", batch.skipped);
     }
+    this.isWhole = batch.isWhole === true && integration.steps?.some((step) => "groupBy" in step) !== true;
     const items = pipeline.process(this.ahead);
     // A resend is compared with its earlier deliveries as a whole, even if it has become several groups.
     this.deliver(resend ? this.checkResent(items.concat(...pipeline.groups()), resend.state) : items);
@@ -253,11 +258,12 @@ class Attempt implements ItemDetails {
 
   private send(items: Item[]): void {
     this.open = items;
+    this.writeLog.awaitTurn(this.integration.targets, this.isWhole ? items : undefined);
     this.pipeline.comparison?.storeClaims();
     this.delivery.restore(items);
-    this.outdated?.check(items);
     this.rowWriters?.reopen();
     this.mirror?.reopen(items);
+    this.outdated?.check(items);
     if (this.mayOverlap(items) && this.delivery.start(items)) this.overlap.defer(() => { this.pipeline.preservingMeta(() => { this.pass(items); }); });
     else this.pass(items);
   }
@@ -282,6 +288,7 @@ class Attempt implements ItemDetails {
     const finished = this.delivery.defer(items);
     this.account.settle(finished, items.length - finished.length + waiting);
     this.reopened?.settle(finished);
+    if (this.mirror && this.progress.any) this.writeLog.addMirrors(this.integration.targets);
     this.writeLog.endBatch(this.account.counts.rejected > 0, finished);
     const invalid = invalidOf(this.open);
     if (invalid[0]) throw new Invalid(describe(this.account.rejectionOf(invalid[0])) + (invalid.length > 1 ? ` (and ${invalid.length - 1} more)` : ""));
@@ -376,7 +383,7 @@ export function run(ctx: Ctx, input: unknown, integration: Integration): Counts 
   const meta = resend ? (resend.state as ResendState).meta : metaOf(ctx, input, begun.run, begun.time);
   if (preview && !resend) Object.assign(meta, preview.meta);
   const allowEmpty = integration.onEmpty === "skip" || integration.onEmpty === "write";
-  const info: RunInfo = { ctx, meta, allowEmpty, mirrors: plan.mirrors, mirrorKeys: plan.mirrorKeys, records: new Records(), preview: Boolean(preview), omissions: [], doubts: [], remembers: begun.remembers, ...(resend && { resend: shortID(begun.run) }) };
+  const info: RunInfo = { ctx, meta, allowEmpty, mirrors: plan.mirrors, mirrorKeys: plan.mirrorKeys, records: new Records(), preview: Boolean(preview), omissions: [], doubts: [], remembers: begun.remembers, overwritesNewer: begun.outdated === "count", ...(resend && { resend: shortID(begun.run) }) };
   try {
     if (begun.rehearsal) return rehearse({ ...info, rehearsal: true }, integration, input);
     if (!preview) return new Attempt(info, integration, plan, begun).run(input);

@@ -38,6 +38,8 @@ export interface Meta {
 
 /** What sources, steps and writers know about the run. */
 export interface RunInfo {
+  /** An operator has asked to deliver outdated records too. */
+  overwritesNewer?: boolean;
   readonly ctx: Ctx;
   readonly meta: Meta;
   readonly preview: boolean;
@@ -70,6 +72,8 @@ export interface RunInfo {
 
 /** Up to 1,000 records. */
 export interface Batch {
+  /** The input has no other batch. */
+  isWhole?: boolean;
   records: Data[];
   ids?: string[];
   lines?: number[];
@@ -200,7 +204,9 @@ export interface TableWriter {
 export interface RequestWriter {
   kind: "request";
   /** For a target with `response`, the function returns the fields of the response, or undefined if it was too large to read. */
-  start: (run: RunInfo) => (result: Data, key: string) => unknown;
+  start: (run: RunInfo) => (result: Data, key: string, remembered?: string) => unknown;
+  /** Set if a request overwrites the resource with its key. An undefined key means that it names none. */
+  resource?: { name: string; keyOf: (result: Data) => string | undefined } | undefined;
 }
 
 /** Collects all results of a run outside the VM, and delivers them together. */

@@ -1,0 +1,61 @@
+package ledger
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/service"
+)
+
+func TestAClockThatIsBehindGivesNoOlderAge(t *testing.T) {
+	r := newRig(t)
+	r.failFile("1")
+	r.restart()
+	r.now = r.now.Add(-24 * time.Hour)
+	r.loadFile("2", "b")
+	r.wantOutdated("1", "{[1] false}", "a", "b")
+}
+
+// loseLease returns once the node knows that the lease of a running attempt has ended.
+func (r *rig) loseLease(c *service.Call) {
+	r.t.Helper()
+	held, err := record.TurnLease.For(digest("stock")).Read(r.t.Context(), r.DB)
+	r.must(err)
+	r.must(r.ReleaseLease(r.t.Context(), held))
+	a, err := r.ledger.attemptOf(c)
+	r.must(err)
+	testkit.Eventually(r.t, "the loss is noticed", func() bool { return a.turn.tenure.check() != nil })
+}
+
+// The failed node has started no watch, so the next holder must.
+func TestInputOfAFailedNodeIsComparedWithLaterInput(t *testing.T) {
+	r := newRig(t)
+	r.handle = func(ctx context.Context, c *service.Call) error {
+		_, err := c.Host(ctx, "integration.begin", []byte(`{"name":"stock","overwrites":true}`))
+		r.loseLease(c)
+		r.down = true
+		return err
+	}
+	c := r.file("1", 0)
+	c.Service, c.Message.Meta = "stock.run", map[string]any{"file": map[string]any{"name": "1"}}
+	_, err := r.invoker.Invoke(resumable.With(t.Context(), c, &resumable.Run{}), c)
+	r.must(err)
+	r.down = false
+	r.restart()
+	r.loadFile("2", "b")
+	r.wantOutdated("1", "{[1] false}", "a", "b")
+}
+
+func TestARunThatOverwritesNeedsTheODB(t *testing.T) {
+	r := newRig(t)
+	r.down = true
+	err := r.mirrorAttempt(r.message("1"))
+	if failure := service.AsError(err); err == nil || failure.Code != service.CodeBusy || !strings.Contains(failure.Message, "ODB is unavailable") {
+		t.Errorf("got %v; want an error with which the message waits", err)
+	}
+}
