@@ -231,7 +231,7 @@ func (c *comparison) schema(name string, was, is object) {
 	c.required(name, requiredByDefault(was), slices.Concat(requiredByDefault(is), requiredWithReleasedValues(was, is)))
 	for field, s := range at(was, "properties") {
 		now, there := at(is, "properties")[field]
-		if !there && !slices.Contains(deliberateRemovals, field) {
+		if !there && !isRemovedField(name+"."+field) {
 			c.fault("%s: the field %s is gone", name, field)
 		}
 		if at(s) != nil && at(now) != nil { // else it may be anything

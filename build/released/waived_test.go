@@ -12,7 +12,13 @@ var deliberateRemovals = []string{
 	"hl7_exact", "odb.ChannelSpec.HL7Exact", // HL7 messages are always exact
 	"extend_timeout", "odb.OutgoingSpec.ExtendTimeout", // a timeout always limits the time without progress
 	"node/library/hl7.ParseExact", "node/library/hl7.DecodeExact", "node/library/hl7.Part.DecodeExact", // Parse and Decode are exact
+	"model.order",               // the targets of an integration are always written in the listed order
 	"odb/timetable.CronWarning", // an ambiguous schedule is rejected
+}
+
+// isRemovedField reports whether the dotted path of a schema's field ends with one of [deliberateRemovals].
+func isRemovedField(path string) bool {
+	return slices.ContainsFunc(deliberateRemovals, func(name string) bool { return strings.HasSuffix(path, "."+name) })
 }
 
 // optionalConfirm is the field whose type was changed on purpose, because its zero value repeated steps.

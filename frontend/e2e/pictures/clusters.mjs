@@ -112,7 +112,7 @@ async function orders(kit, stops) {
 }
 
 const loadIntoTable = (name, fields) => ({
-  version: 1, name, keys: { item: 'Item' }, order: 'listed',
+  version: 1, name, keys: { item: 'Item' },
   source: {
     channel: { transport: 'file', connection: `${name}.inbox`, file: { pattern: '*.csv', settle: '0s', every: '1s' } },
     format: 'csv', decimal: 'point', fields: Object.entries(fields).map(([path, type]) => ({ path, type })),

@@ -5507,9 +5507,8 @@ export interface IntegrationModel {
   service?: string;
   source: IntegrationSource;
   steps?: IntegrationStep[];
+  /** a record reaches each only after the earlier ones have it */
   targets: IntegrationTarget[];
-  /** of the targets: listed, or empty to group tables and to write files of the whole run last */
-  order?: string;
   on_invalid?: string;
   /** business keys: name to path */
   keys?: Record<string, string>;
@@ -5740,7 +5739,7 @@ export interface IntegrationTarget {
   success_when?: IntegrationCondition;
 }
 
-/** SQL writes rows. Adjacent targets with the same connection share a transaction; see also [Model.Order]. */
+/** SQL writes rows. Adjacent targets with the same connection share a transaction. */
 export interface IntegrationSQL {
   driver: string;
   schema?: string;

@@ -143,6 +143,9 @@ func (c *caseSite) connectAll(pool *casePool) {
 			specs[name] = withDefaults(c.spec.Connections[name], connect())
 		}
 	}
+	if c.folder.uses(c.t, "db2") {
+		specs["db2"] = specs["db"]
+	}
 	for name := range c.spec.Connections {
 		if specs[name] == nil {
 			c.t.Fatalf("connections: the integration does not use %s, or it belongs under definitions", name)

@@ -19,7 +19,6 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
-	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 )
@@ -215,39 +214,4 @@ func TestOrderAfterUpgrade(t *testing.T) {
 	s.runJob()
 	s.failed("503")
 	s.hasMarked(db, "0", "1", "2", "5", "6")
-}
-
-// An older member would ignore the order, so only integrations without it can be deployed during the upgrade.
-func TestListedOrderWaitsForEveryMember(t *testing.T) {
-	testkit.Needs(t, testkit.Chaos)
-	t.Parallel()
-	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, groupedRelease), Older: true, Nodes: 3, ODB: "replicated", Fixed: true})
-	f.Upgrade(kittest.Binary(t))
-	s, first := &site{t: t}, f.Boxes[0]
-	upgrade := func(b *nodetest.Box) {
-		testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
-			group, err := first.API.ODBGroup(t.Context())
-			return err == nil && group.Spare > 0
-		})
-		s.must(b.Stop())
-		b.Start()
-	}
-	deploy := func(order string) error {
-		m, err := generate.Parse([]byte("{version: 1, name: relay, source: {channel: {}}, targets: {name: t, unchanged: true, publish: {broker: topic, topic: t}}}"))
-		s.must(err)
-		m.Order = order
-		files := map[string][]byte{}
-		for path, text := range generate.Generate(m).Files {
-			files[path] = []byte(text)
-		}
-		_, err = first.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage(m.Name, files)}})
-		return err
-	}
-	upgrade(first)
-	testkit.Succeeds(t, func() error { return deploy("") })
-	s.refused(deploy("listed"), "uses order: listed, which is not supported by node ")
-	for _, b := range f.Boxes[1:] {
-		upgrade(b)
-	}
-	testkit.Succeeds(t, func() error { return deploy("listed") })
 }

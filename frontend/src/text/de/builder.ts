@@ -217,8 +217,6 @@ export const builder = {
   'builder.optional': 'Optional',
   'builder.optional.help': 'Eine Eingabe, der ein verwendetes Feld fehlt, wird abgelehnt, sofern das Feld nicht optional ist.',
   'builder.options': 'Optionen',
-  'builder.order': 'Ziele in der angezeigten Reihenfolge schreiben',
-  'builder.order.help': 'Ein Datensatz erreicht ein Ziel erst, wenn die vorherigen ihn haben. Andernfalls werden die Tabellen einer Verbindung gemeinsam und Dateien oder Mails des ganzen Laufs zuletzt geschrieben, außer eine Tabelle gehört zur Verbindung der Abfrage.',
   'builder.overwrite': 'Manuelle Änderungen überschreiben',
   'builder.paging': 'Seitenweiser Abruf',
   'builder.paging.max': 'Maximale Seitenzahl',

@@ -216,8 +216,6 @@ export const builder = {
   'builder.optional': 'Optional',
   'builder.optional.help': 'Input that lacks a field in use is rejected, unless the field is optional.',
   'builder.options': 'Options',
-  'builder.order': 'Write the targets in the order shown',
-  'builder.order.help': 'A record reaches a target only after the earlier ones have it. Otherwise the tables of a connection are written together, and a file or mail of the whole run comes last, unless a table is on the connection of the query.',
   'builder.overwrite': 'Overwrite the manual changes',
   'builder.paging': 'Paging',
   'builder.paging.max': 'Maximum pages',

@@ -17,7 +17,7 @@ type part func(m *model.Model)
 // Gallery returns the starting points of an integration with a name, in a time zone. Those that listen get address.
 func Gallery(name, zone, address string) integrations.Gallery {
 	start := func(id string, parts ...part) integrations.Starter {
-		m := model.Model{Version: model.Version, Name: name, Source: model.Source{Zone: zone}, Targets: []model.Target{}, Order: model.OrderListed}
+		m := model.Model{Version: model.Version, Name: name, Source: model.Source{Zone: zone}, Targets: []model.Target{}}
 		for _, add := range parts {
 			add(&m)
 		}

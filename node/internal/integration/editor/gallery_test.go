@@ -3,20 +3,10 @@ package editor
 import (
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
-	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/wire/integrations"
 )
-
-func TestNewIntegrationsHaveTheListedOrder(t *testing.T) {
-	for _, starter := range Gallery("new", "UTC", "127.0.0.1:2575").Items {
-		if code := generate.Generate(starter.Model).Files["src/integration.ts"]; !strings.Contains(code, `order: "listed"`) {
-			t.Errorf("%s: got the code\n%s\nwant the listed order", starter.ID, code)
-		}
-	}
-}
 
 // A setting that only makes a new integration safe belongs into the default, which also applies to a handwritten one.
 func TestGalleryHasNoSafetyPresets(t *testing.T) {

@@ -162,7 +162,7 @@ func (g *generator) integrationCode() string {
 		o.set("steps", array(mapped(steps, func(step deferred) string { return step() })))
 	}
 	o.set("targets", array(targets))
-	o.option("order", g.order())
+	g.warnOfHeldWrites()
 	o.option("onInvalid", g.onInvalid())
 	o.option("onEmpty", g.choice("source.on_empty", g.m.Source.OnEmpty, "skip, write, fail"))
 	if len(g.uses) > 0 {

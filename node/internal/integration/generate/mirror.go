@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/payload/sqleffect"
 )
 
 // checkMirror reports the settings with which a mirror could remove rows although its input is not complete.
@@ -21,7 +22,7 @@ func (g *generator) checkMirror(t *target) {
 		g.fail(at, "mirror_partial")
 	}
 	marks := func(other model.Target) bool { return g.mayMark(other) && other.SQL.Mode == "update" }
-	if s.Query != nil && (writes(s.Query) || slices.ContainsFunc(g.m.Targets, marks)) {
+	if s.Query != nil && (sqleffect.TextWrites(s.Query.SQL) || slices.ContainsFunc(g.m.Targets, marks)) {
 		g.warn(at, "mirror_incremental")
 	}
 	for i, other := range g.m.Targets {

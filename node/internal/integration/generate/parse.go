@@ -29,6 +29,9 @@ var (
 	bareLiteral = regexp.MustCompile(`^([+-]?\d+(\.\d+)?|true|false)$`)
 )
 
+// retiredKeys lists the keys that no longer exist, by the type that had them. [Parse] drops them.
+var retiredKeys = map[reflect.Type][]string{reflect.TypeFor[model.Model](): {"order"}}
+
 // Parse reads [model.File]. It checks the structure; [Validate] checks the content.
 func Parse(text []byte) (model.Model, error) {
 	m, err := parse(text)
@@ -258,6 +261,9 @@ func (d *decoder) mapping(n *yaml.Node, v reflect.Value, depth int) error {
 			return errorAt(key, "the key %.60q occurs twice; remove one, or start a new list element with a hyphen", key.Value)
 		}
 		seen[key.Value] = true
+		if slices.Contains(retiredKeys[v.Type()], key.Value) {
+			continue
+		}
 		value, err := destination(key, v)
 		if err != nil {
 			return err

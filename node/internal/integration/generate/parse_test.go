@@ -61,3 +61,13 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestParseDropsRetiredKeys(t *testing.T) {
+	const text = "name: a\nsource: {job: {}}\n"
+	got, want := Generate(mustParse(t, text+"order: listed\n")).Files, Generate(mustParse(t, text)).Files
+	for name := range want {
+		if got[name] != want[name] {
+			t.Errorf("%s: got\n%s\nwant\n%s", name, got[name], want[name])
+		}
+	}
+}

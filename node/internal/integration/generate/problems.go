@@ -38,7 +38,6 @@ var messages = map[string]string{
 	"expression":        "is not a TypeScript expression: {reason}",
 	"notation_mixed":    "combines text in the source's notation with a computed or constant value; set the types of its fields in source.fields",
 	"bytes":             "content that is not parsed can only pass unchanged from a source with the format bytes to a file or attachment with that format, or to an HTTP API",
-	"response_order":    "a response can be used only if the targets are written in the order of the list; set order to listed",
 	"changed_retention": "must be a duration of at least one day, such as 30d",
 	"changed_key":       "requires the fields that identify a record, such as its number; to compare each record with the previous one instead, set compare",
 	"otherwise":         "requires an earlier target with a condition",
@@ -90,11 +89,8 @@ var messages = map[string]string{
 	"time_repeats":    "the column {name} stores no UTC offset, so an hour is ambiguous when the clocks in {zone} go back; to distinguish such times, set the target's zone to UTC",
 	"changed_keyless": "without a key, each record is compared with the previous one; if the records describe several things, such as sensors, choose the field that names them",
 	"changed_always":  `"{path}" can differ in every run, so no record would be skipped; list the other fields in compare, or compute it after this step`,
-	"order_differs":   "the targets are written in the order {names}, which differs from the list; set order to listed",
-	"mark_committed":  "it is committed before {name} has the record; if it changes what the query reads, a failed delivery loses rows; list it last, or use the query's connection",
 	"mark_early":      "it is written before {name} has the record; if it changes what the query reads, it also marks records that are rejected there, and locks its rows until the run ends; list it last",
 	"query_writes":    "what the statement writes is committed after delivery, so its rows (in SQLite, the database) stay locked until then, and rejected records are marked too unless on_invalid is fail; a procedure must not commit; prefer a SELECT, and mark the rows with the last target",
-	"lookup_writes":   "what the lookup writes is committed before the record is delivered, and stays if the delivery fails; use a SELECT, and write with the last target",
 	"channel_public":  "anyone who can reach the node can send data; add a security definition",
 }
 

@@ -132,9 +132,6 @@ func (g *generator) declareResponse(i int, t *target) (r response, ok bool) {
 	if g.errors > before {
 		return r, false
 	}
-	if g.m.Order != model.OrderListed && !slices.ContainsFunc(g.m.Targets, g.mayMark) {
-		g.fail(t.at+".response", "response_order")
-	}
 	g.known[r.root.String()] = responseOrigin(model.SourceField{})
 	for _, f := range r.fields {
 		g.declare(slices.Concat(r.root, g.path("", f.Path)), responseOrigin(f))

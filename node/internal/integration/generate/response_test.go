@@ -9,24 +9,20 @@ import (
 )
 
 func TestProblemsOfResponses(t *testing.T) {
-	const (
-		listed = "order: listed\n"
-		first  = "{name: a, connection: c, http: {method: POST, error_response: reject}, response: a, response_example: '{\"id\": 1}'}"
-	)
+	const first = "{name: a, connection: c, http: {method: POST, error_response: reject}, response: a, response_example: '{\"id\": 1}'}"
 	later := func(path string) string {
 		return "{name: b, publish: {broker: topic, topic: t}, fields: {to: id, value: " + path + "}}"
 	}
 	targets := func(list ...string) string { return "targets: [" + strings.Join(list, ", ") + "]" }
 	for name, c := range map[string]struct{ text, want string }{
-		"valid":           {listed + targets(first, later("$a.id")), ""},
-		"no order":        {targets(first, later("$a.id")), "targets.0.response response_order"},
-		"too early":       {listed + targets(later("$a.id"), first), "targets.0.fields.0.value field_unavailable"},
-		"not in example":  {listed + targets(first, later("$a.key")), "targets.1.fields.0.value field_unknown"},
-		"name of a step":  {listed + "steps: {name: a, compute: x}\n" + targets(first), "targets.0.response duplicate"},
-		"invalid example": {listed + targets(strings.Replace(first, "1}", "", 1)), "targets.0.response_example invalid"},
-		"no response":     {listed + targets("{name: b, publish: {broker: topic, topic: t}, unchanged: true, response: b}"), "targets.0.response inapplicable"},
+		"valid":           {targets(first, later("$a.id")), ""},
+		"too early":       {targets(later("$a.id"), first), "targets.0.fields.0.value field_unavailable"},
+		"not in example":  {targets(first, later("$a.key")), "targets.1.fields.0.value field_unknown"},
+		"name of a step":  {"steps: {name: a, compute: x}\n" + targets(first), "targets.0.response duplicate"},
+		"invalid example": {targets(strings.Replace(first, "1}", "", 1)), "targets.0.response_example invalid"},
+		"no response":     {targets("{name: b, publish: {broker: topic, topic: t}, unchanged: true, response: b}"), "targets.0.response inapplicable"},
 		"per run": {
-			listed + targets(first, "{name: b, connection: c, file: {name: '{$a.id}', format: json}, unchanged: true}"), "targets.1.file.name field_per_run",
+			targets(first, "{name: b, connection: c, file: {name: '{$a.id}', format: json}, unchanged: true}"), "targets.1.file.name field_per_run",
 		},
 		"default": {targets("{name: a, connection: c, http: {method: POST}}"), ""},
 		"lists":   {targets("{name: a, connection: c, http: {method: POST}, success_when: {all: [{field: 'a[].b[].c', is: empty}, {field: 'd[]', is: empty}]}}"), ""},

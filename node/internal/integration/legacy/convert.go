@@ -29,7 +29,7 @@ func Convert(file []byte, channel json.RawMessage) (model.Model, error) {
 	if err != nil {
 		return model.Model{}, err
 	}
-	m := model.Model{Version: model.Version, Name: c.Name, Service: c.Service, Targets: []model.Target{target}, Order: model.OrderListed, OnInvalid: "fail"}
+	m := model.Model{Version: model.Version, Name: c.Name, Service: c.Service, Targets: []model.Target{target}, OnInvalid: "fail"}
 	m.Keys = c.keys(spec)
 	m.Source = c.source(spec, m.Keys)
 	if c.Report && c.batched() {

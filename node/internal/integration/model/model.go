@@ -6,9 +6,6 @@ const (
 	Version = 1
 )
 
-// OrderListed is the [Model.Order] with which a record reaches a target only after the earlier ones have it.
-const OrderListed = "listed"
-
 // Model describes one integration. Its package, and its channel or job, have its name.
 type Model struct {
 	Version int      `json:"version"`
@@ -16,8 +13,7 @@ type Model struct {
 	Service string   `json:"service,omitempty"` // default: NAME.run
 	Source  Source   `json:"source"`
 	Steps   []Step   `json:"steps,omitempty"`
-	Targets []Target `json:"targets"`
-	Order   string   `json:"order,omitempty"` // of the targets: listed, or empty to group tables and to write files of the whole run last
+	Targets []Target `json:"targets"` // a record reaches each only after the earlier ones have it
 
 	// OnInvalid is reject, which lists an invalid record and continues, or fail. The default is fail for a job that writes
 	// its query or request to a file or mail of the whole run, and otherwise reject.

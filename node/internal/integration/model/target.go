@@ -35,7 +35,7 @@ type Target struct {
 	SuccessWhen     *Condition `json:"success_when,omitempty"`     // on the fields of the response; any other response rejects the record
 }
 
-// SQL writes rows. Adjacent targets with the same connection share a transaction; see also [Model.Order].
+// SQL writes rows. Adjacent targets with the same connection share a transaction.
 type SQL struct {
 	Driver string `json:"driver"`
 	Schema string `json:"schema,omitempty"`

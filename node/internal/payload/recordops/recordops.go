@@ -111,6 +111,7 @@ func Operations(tempDir string) map[string]service.Operation {
 		"records.unpack":        operation(sessions, (*session).unpack),
 		"records.collected":     operation(sessions, (*session).collected),
 		"records.fold":          fold,
+		"records.effect":        judgeStatement,
 		"records.judge":         judge,
 	}
 }

@@ -72,7 +72,7 @@ func (f *findings) compareIntegrations(before, after *integrationRun) {
 	for _, t := range targets {
 		c.compareTargets(t)
 	}
-	if isReordered(targets) && textMember(after.Settings, "order") == "listed" {
+	if isReordered(targets) {
 		f.add(place{field: "targets." + fieldOrder}, rehearsals.Changed, before.targetNames(), after.targetNames())
 	}
 }

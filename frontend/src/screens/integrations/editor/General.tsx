@@ -18,10 +18,6 @@ export function General() {
       />
       <Choice at={['on_invalid']} label="builder.invalid" group="invalid" values={isReport(model) ? ['fail', 'reject'] : ['reject', 'fail']} />
       <Checkbox
-        label={t('builder.order')} description={t('builder.order.help')} checked={model.order === 'listed'}
-        onChange={(event) => set(['order'], event.currentTarget.checked ? 'listed' : undefined)}
-      />
-      <Checkbox
         label={t('builder.sample.store')} description={t('builder.sample.store.help')} disabled={!model.sample && !analysis?.records} checked={!!model.sample}
         onChange={(event) => set(['sample'], event.currentTarget.checked ? analysis?.records : undefined)}
       />

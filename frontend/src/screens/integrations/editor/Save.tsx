@@ -97,7 +97,7 @@ function Plan({ plan: { changes, files, warnings, integration } }: { plan: Integ
     if (!problem) return line
     const [, index, field] = /^targets\.(\d+)(?:\.fields\.(\d+))?/.exec(problem.at) ?? []
     const target = model.targets[Number(index)]
-    if (['order', 'source.query.sql'].includes(problem.at)) return problemText(problem)
+    if (problem.at === 'source.query.sql') return problemText(problem)
     const entry = entriesOf(draft).find(({ at }) => at !== '' && isWithin(problem.at, at))
     const part = entry && [entry.title, entry.detail].filter(Boolean).join(' ')
     return `${[part ?? t('builder.general'), target?.fields?.[Number(field)]?.to].filter(Boolean).join(', ')}: ${problemText(problem)}`

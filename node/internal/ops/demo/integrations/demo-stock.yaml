@@ -18,7 +18,6 @@ keys: {item: Item}
 steps:
   - name: worth
     compute: {op: multiply, args: [Quantity, Price]}
-order: listed
 targets:
   - name: stock
     connection: demo.db

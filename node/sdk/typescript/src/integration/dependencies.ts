@@ -1,10 +1,10 @@
-// Finds out from the database's catalog whether a table or a lookup can change what a job's query returns.
+// Finds out from the database's catalog what a statement or a table reaches, and whether that changes what a job's query returns.
 import { ServiceError } from "@signalbox/sdk";
-import { dialectOf, isFakeDatabase } from "./node";
-import { mayMark } from "./order";
-import { changesRows, endsTransaction, isQuery, mentions } from "./sqltext";
+import { dialectOf, isFakeDatabase, type StatementCatalog } from "./node";
+import { connectionOf } from "./order";
+import { endsTransaction, isQuery, mentions } from "./sqltext";
 import { recoverably } from "./transaction";
-import type { Integration, RunInfo, Target } from "./types";
+import type { Integration, RunInfo, Statement, Target } from "./types";
 
 /** An object through which a statement reaches others. */
 interface Link {
@@ -87,35 +87,34 @@ function follow(run: RunInfo, connection: string, kind: keyof Catalog, start: st
 /** Returns the name of a table as PostgreSQL prints it, without its schema and quotes. */
 const unqualified = (name: string): string => name.replace(/^.*\.|"/g, "");
 
-/** Reports whether writing a target can hide rows from the job's query. It is false only if the catalog rules that out. */
+/** Reports whether writing a table of its database can hide rows from the job's query. It is false only if the catalog rules that out. */
 export function affectsQuery(run: RunInfo, integration: Integration, target: Target): boolean {
-  if (!mayMark(integration, target) || target.writer.kind !== "table") return false;
+  if (target.writer.kind !== "table") return false;
   const { connection, sql } = integration.source.query!;
   const { table } = target.writer;
   if (table === undefined || mentions(sql, table)) return true;
   const read = follow(run, connection, "read", sql);
-  const written = follow(run, connection, "write", table);
+  const written = follow(run, target.writer.connection, "write", table);
   if ([...read, ...written].some(({ reaches }) => reaches === null)) return true;
   const text = [sql, ...read.map(({ reaches }) => reaches)].join("\n");
   return [table, ...written.map(({ reaches }) => unqualified(reaches!))].some((name) => mentions(text, name));
 }
 
-/** Reports whether a table can hide rows from the job's query before a later target in another system has them. */
-export function marksEarly(run: RunInfo, integration: Integration): boolean {
+/** Reports whether a table on a connection can hide rows from the job's query before a later target on another one has them. */
+export function marksEarly(run: RunInfo, integration: Integration, connection: string): boolean {
   const { targets } = integration;
-  const last = targets.findLastIndex((target) => !mayMark(integration, target));
-  return targets.slice(0, Math.max(last, 0)).some((target) => affectsQuery(run, integration, target));
+  const last = targets.findLastIndex((target) => connectionOf(target) !== connection);
+  return targets.slice(0, Math.max(last, 0)).some((target) => connectionOf(target) === connection && affectsQuery(run, integration, target));
 }
 
-/** Reports whether a lookup on the connection of the job's query can write, and can do so in the query's transaction. */
-export function lookupWrites(run: RunInfo, { source, steps = [] }: Integration): boolean {
-  const { connection } = source.query!;
-  const statements = steps.flatMap((step) => ("query" in step && step.query?.connection === connection ? [step.query.sql] : []));
-  const calls = statements.filter((sql) => !isQuery(sql));
-  if (calls.length > 0 && follow(run, connection, "call", calls.join("\n")).some(({ reaches }) => endsTransaction(reaches ?? ""))) {
-    run.ctx.log.warn("a lookup's procedure commits its own changes, so they stay if the delivery fails; remove its COMMIT", { connection });
-    return false;
-  }
-  if (calls.length > 0 || statements.some((sql) => changesRows(sql))) return true;
-  return statements.length > 0 && follow(run, connection, "read", statements.join("\n")).some(({ writes }) => Number(writes) === 1);
+/** Returns undefined if the database has no catalog that can be read. */
+export function catalogOf(run: RunInfo, { connection, sql }: Statement): StatementCatalog | undefined {
+  if (catalogs[dialectOf(connection)] === undefined) return undefined;
+  const links = follow(run, connection, "read", sql);
+  if (links.includes(unknown)) return undefined;
+  return { views: links.flatMap(({ reaches }) => reaches ?? []), writing: links.filter(({ writes }) => Number(writes) === 1).map(({ name }) => name) };
 }
+
+/** Reports whether a statement calls a procedure that ends its transaction. */
+export const commitsItself = (run: RunInfo, { connection, sql }: Statement): boolean =>
+  !isQuery(sql) && follow(run, connection, "call", sql).some(({ reaches }) => endsTransaction(reaches ?? ""));

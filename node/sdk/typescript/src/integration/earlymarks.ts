@@ -1,8 +1,9 @@
 // Detects a run in which an earlier release has marked the query's rows before it delivered them.
 import { affectsQuery } from "./dependencies";
 import { Unrecoverable } from "./errors";
+import { groupedPhase } from "./formerorder";
 import type { Item } from "./item";
-import { groupedPhase, mayMark, targetsOf } from "./order";
+import { mayMark, targetsOf } from "./order";
 import type { Outlet } from "./outlet";
 import { type FileContext, hasJobFile } from "./runfile";
 import type { Integration } from "./types";

@@ -24,6 +24,9 @@ export interface StoredResponse {
 /** The addresses of tables without transactions, by the name of their target. */
 export type Leftovers = { [target: string]: string };
 
+/** The rows of the lookups with an effect, by the digest of the call. */
+export type LookupResults = { [call: string]: Data[] };
+
 /** A record of the source, or a group of them. */
 export interface Item {
   id: string;
@@ -71,6 +74,7 @@ export interface Item {
   mirrorKeys?: (Data[] | null)[];
   /** By the index of the target, and then of its result. */
   responses?: { [target: number]: (StoredResponse | null)[] };
+  lookups?: LookupResults;
   /** Its index in the batch that is being delivered. */
   position?: number;
 }

@@ -2,21 +2,24 @@ import type { Ctx, ServiceError } from "@signalbox/sdk";
 import { Invalid } from "./errors";
 import { BatchQuery } from "./lookupbatch";
 import { type Find, LookupCache } from "./lookupcache";
+import { effectOf } from "./lookupeffect";
+import type { LookupLog } from "./lookuplog";
 import { columnsOf, type LookupTable, mysqlValue } from "./lookupsql";
+import type { Effect } from "./node";
 import { type ColumnNotation, LookupNotation } from "./notation";
 import { select } from "./query";
 import { describeValues, invalidValue, isUnrepresentable, rejecting, unsendable } from "./refusal";
 import { bodyOf, type GetOptions, readRecords, splitParams } from "./requests";
 import { quoteName, quoteTable } from "./statements";
 import { addField, compute } from "./steps";
-import { recoverably } from "./transaction";
-import type { Data, Meta, RunInfo, Step, Transform } from "./types";
+import { inQueryTransaction, recoverably } from "./transaction";
+import type { Data, Meta, RunInfo, Statement, Step, Transform } from "./types";
 import { repeating } from "./verdict";
 
 /** The settings of a lookup, with one of table, query and request. */
 export interface LookupOptions {
   table?: LookupTable;
-  query?: { connection: string; sql: string };
+  query?: Statement;
   request?: GetOptions;
   /** For a table, the values to match by column name. */
   params: (record: Data, meta: Meta, ctx: Ctx, item: Data) => Data;
@@ -79,6 +82,24 @@ function finder(run: RunInfo, options: LookupOptions): Find {
   return query === undefined ? byRequest(run.ctx, request!, options) : byQuery(run, query.connection, query.sql);
 }
 
+/** Uses the cache only for a statement that is repeatable. Any other runs once for each record, also across attempts. */
+function byEffect(run: RunInfo, field: string, options: LookupOptions, cache: LookupCache, log: LookupLog | undefined): Find {
+  const { query, onMissing = "reject", onSeveral = "reject" } = options;
+  const find = finder(run, options);
+  const accepts = (rows: Data[]): boolean => rows.length === 1 || (rows.length === 0 ? onMissing : onSeveral) !== "reject";
+  let effect: Effect | undefined;
+  return (params) => {
+    effect ??= effectOf(run, query!);
+    if (effect === "none") return cache.find(params);
+    if (log === undefined) return find(params);
+    const isHeld = effect === "writes" && inQueryTransaction(run, query!.connection);
+    // All fields are stored, because the usual repair is to map another one.
+    const rows = log.once({ field, params, find: () => find(params), isHeld, accepts });
+    if (effect === "writes") log.save();
+    return rows;
+  };
+}
+
 /** Returns the value of the field for a key. `rows` are its matches, if they are already known. */
 type Match = (params: Data, rows?: Data[]) => Data;
 
@@ -121,13 +142,14 @@ export const lookup = (field: string, options: LookupOptions): Step => ({
   query: options.query,
   replay: options.table && "reads",
   skips: options.onMissing === "skip",
-  start(run) {
+  start(run, log) {
     const { table, params, each, onMissing = "reject", onSeveral = "reject" } = options;
     const fields = run.preview ? undefined : options.fields;
     const cache = new LookupCache(run, finder(run, options), fields);
+    const find: Find = options.query ? byEffect(run, field, options, cache, log) : (values) => cache.find(values);
     const notation = options.notations && new LookupNotation(run, field, options.notations);
     let missing = false;
-    const match: Match = (values, rows = cache.find(values)) => {
+    const match: Match = (values, rows = find(values)) => {
       notation?.add(rows[0]);
       if (rows.length === 1) return rows[0];
       if ((rows.length === 0 ? onMissing : onSeveral) === "reject") {

@@ -21,7 +21,7 @@ interface Budget {
 
 const budgets = new WeakMap<RunInfo, Budget>();
 
-/** The cache of one lookup. */
+/** The cache of one lookup that is repeatable. */
 export class LookupCache {
   private readonly singles = new Map<unknown, Data[]>();
   private readonly batched = new Map<unknown, Data[]>();

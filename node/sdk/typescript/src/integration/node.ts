@@ -56,6 +56,17 @@ export const reportRehearsed = (part: object): void => { host("integration.rehea
 
 export const judgeResponse = (response: Judged, expected: Expectation): Verdict => host("records.judge", { response, expected }) as Verdict;
 
+/** `varies` draws a number or a random value, which no rollback undoes. */
+export type Effect = "none" | "varies" | "writes";
+
+/** The queries of the views that a statement reaches, and the names of the functions that may write. */
+export interface StatementCatalog {
+  views: string[];
+  writing: string[];
+}
+
+export const judgeStatement = (statement: { sql: string; dialect?: string; catalog?: StatementCatalog | undefined }): Effect => host("records.effect", statement) as Effect;
+
 export const mirrorOperation = (call: MirrorCall): unknown => host("integration.mirror", call);
 
 /** Notes how a text ends, and reports whether its last record must be rejected. */

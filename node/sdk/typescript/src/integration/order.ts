@@ -1,5 +1,5 @@
 // The order in which targets receive the records.
-import type { Integration, Target } from "./types";
+import type { Integration, RunInfo, Target } from "./types";
 
 /** The targets that one pass over the records delivers to. */
 export interface Phase<T extends Target> {
@@ -9,19 +9,18 @@ export interface Phase<T extends Target> {
   files: T[];
 }
 
-type Parts = Pick<Integration, "source" | "targets" | "order">;
+export const connectionOf = ({ writer }: Target): string | undefined => (writer.kind === "table" ? writer.connection : undefined);
 
-const connectionOf = ({ writer }: Target): string | undefined => (writer.kind === "table" ? writer.connection : undefined);
+export const shareTransaction = (a: Target, b: Target): boolean => connectionOf(a) !== undefined && connectionOf(a) === connectionOf(b);
 
-const shareTransaction = (a: Target, b: Target): boolean => connectionOf(a) !== undefined && connectionOf(a) === connectionOf(b);
-
-/** Reports whether a target is a table on the connection of the job's query, so that it can mark the query's rows. */
-export const mayMark = ({ source }: Parts, target: Target): boolean => source.query !== undefined && connectionOf(target) === source.query.connection;
-
-export const isListed = (parts: Parts): boolean => parts.order === "listed" || parts.targets.some((target) => target.response !== undefined || mayMark(parts, target));
+/** Reports whether a target is a table that can mark the rows of the job's query. Only a run knows of those on other connections. */
+export function mayMark({ source }: Integration, target: Target, run?: RunInfo): boolean {
+  const connection = connectionOf(target);
+  return connection !== undefined && (connection === source.query?.connection || run?.markingConnections?.includes(connection) === true);
+}
 
 /** Retains the order of the list. A target after a file of the whole run starts a new phase. */
-function listedPhases<T extends Target>(targets: readonly T[]): Phase<T>[] {
+export function phasesOf<T extends Target>(targets: readonly T[]): Phase<T>[] {
   const phases: Phase<T>[] = [{ stages: [], files: [] }];
   for (const target of targets) {
     const { stages, files } = phases.at(-1)!;
@@ -33,19 +32,5 @@ function listedPhases<T extends Target>(targets: readonly T[]): Phase<T>[] {
   }
   return phases;
 }
-
-/** Moves each table to the first one of its connection, and the files of the whole run to the end. */
-export function groupedPhase<T extends Target>(targets: readonly T[]): Phase<T> {
-  const phase: Phase<T> = { stages: [], files: [] };
-  for (const target of targets) {
-    const shared = target.writer.kind === "run" ? phase.files : phase.stages.find(([first]) => shareTransaction(first!, target));
-    if (shared) shared.push(target);
-    else phase.stages.push([target]);
-  }
-  return phase;
-}
-
-/** Arranges `targets`, which stand for those of `parts`. */
-export const phasesOf = <T extends Target>(parts: Parts, targets: readonly T[]): Phase<T>[] => (isListed(parts) ? listedPhases(targets) : [groupedPhase(targets)]);
 
 export const targetsOf = <T extends Target>({ stages, files }: Phase<T>): T[] => stages.flat().concat(files);

@@ -4,9 +4,11 @@ import { shownSyntax } from "./confidential";
 import { Invalid } from "./errors";
 import { evaluate } from "./formula";
 import { Grouping, withFailuresLast } from "./group";
-import { currentRecords, type Item, newItems, problemOf } from "./item";
+import { currentRecords, type Item, type LookupResults, newItems, problemOf } from "./item";
 import { earlyTarget, LateMapping } from "./latemapping";
+import { LookupLog } from "./lookuplog";
 import { fileMeta } from "./meta";
+import type { Progress } from "./progress";
 import { Shapes } from "./shapes";
 import type { Batch, Data, GroupStep, Integration, Meta, RunInfo, Target, Transform } from "./types";
 
@@ -24,6 +26,7 @@ export class Pipeline {
   private readonly run: RunInfo;
   private readonly integration: Integration;
   private readonly transforms: (Transform | undefined)[];
+  private readonly log: LookupLog | undefined;
   private readonly groupAt: number;
   private readonly grouping: Grouping | undefined;
   /** As they are mapped before any request. */
@@ -36,7 +39,8 @@ export class Pipeline {
   /** Whether the current batch has totals rows. */
   private hasTotals = false;
 
-  constructor(run: RunInfo, integration: Integration) {
+  /** `progress` stores the results of lookups that have an effect. `inherited` are those of a resent record. */
+  constructor(run: RunInfo, integration: Integration, progress?: Progress, inherited?: LookupResults) {
     const { steps = [] } = integration;
     this.run = run;
     this.integration = integration;
@@ -45,7 +49,8 @@ export class Pipeline {
     const usesExamples = run.preview && integration.targets.some(({ late }) => late);
     this.examples = usesExamples ? new LateMapping(run, integration.targets, { metaOf: (item) => this.metaOf(item) }) : undefined;
     this.noResults = integration.targets.map(() => []);
-    this.transforms = steps.map((step) => ("start" in step ? step.start(run) : undefined));
+    if (progress && steps.some((step) => "query" in step && step.query)) this.log = new LookupLog(run, progress, inherited);
+    this.transforms = steps.map((step) => ("start" in step ? step.start(run, this.log) : undefined));
     this.comparison = Comparison.of(run, integration, (item) => this.metaOf(item));
     this.groupAt = this.transforms.indexOf(undefined);
     if (this.groupAt !== this.transforms.lastIndexOf(undefined)) throw new Invalid("an integration can have only one group step");
@@ -191,7 +196,7 @@ export class Pipeline {
     const transform = this.transforms[index]!;
     const evaluated = transform.evaluate?.(currentRecords(items)) ?? [];
     const passed: Item[] = [];
-    const { observe } = this;
+    const { observe, log } = this;
     let { meta, file } = this;
     for (let next = 0, count = 0, n = items.length; next < n; next++) {
       const item = items[next]!;
@@ -202,6 +207,7 @@ export class Pipeline {
         if (record === undefined) {
           if (item.file !== file) [meta, file] = [this.metaOf(item) as typeof meta, item.file];
           meta.line = item.line;
+          if (log !== undefined) log.item = item;
           record = transform(item.record, meta);
           if (record === undefined) continue;
         }
@@ -213,6 +219,7 @@ export class Pipeline {
         item.problem ??= problem;
       }
     }
+    log?.save();
     transform.verify?.();
     return passed;
   }

@@ -1,10 +1,13 @@
 // Commits what a job's query writes only after its rows were delivered.
 import { ServiceError, type SqlExecutor } from "@signalbox/sdk";
-import { lookupWrites, marksEarly } from "./dependencies";
+import { marksEarly } from "./dependencies";
+import { lookupWrites } from "./lookupeffect";
 import { dialectOf } from "./node";
 import { mayMark } from "./order";
+import { OtherConnections } from "./otherconnections";
 import { detailsOf } from "./refusal";
 import { changesRows, isQuery } from "./sqltext";
+import { withTransaction } from "./transaction";
 import type { Batch, Integration, RunInfo } from "./types";
 
 /**
@@ -60,7 +63,7 @@ class QueryRun {
     this.dialect = dialectOf(connection);
     this.isQuery = isQuery(sql);
     this.isRepeatable = this.isQuery && !changesRows(sql);
-    this.writes = changesRows(sql) || marksEarly(run, integration) || lookupWrites(run, integration);
+    this.writes = changesRows(sql) || marksEarly(run, integration, connection) || lookupWrites(run, integration, connection);
   }
 
   execute(): void {
@@ -70,7 +73,7 @@ class QueryRun {
 
   /** Returns the rows, unless it has delivered them inside the query's transaction. */
   private read(probe: string | undefined, isRetry = false): Iterable<Batch> | undefined {
-    const { run, connection, dialect } = this;
+    const { run, connection } = this;
     const { source } = this.integration;
     if (this.isQuery && !this.writes && probe === undefined) return source(run, undefined);
     let delivering = false;
@@ -78,7 +81,7 @@ class QueryRun {
       return run.ctx.conn.sql(connection).transaction((tx: SqlExecutor) => {
         const mayHaveWritten = startProbe(tx, probe);
         // A probe that finds a write shows that the statement consumes its rows.
-        const inside: RunInfo = { ...run, consumes: probe !== undefined || !this.isRepeatable, transaction: { connection, dialect, tx } };
+        const inside: RunInfo = { ...withTransaction(run, connection, tx), consumes: probe !== undefined || !this.isRepeatable };
         const batches = source(inside, undefined);
         if (!mayHaveWritten()) return { batches };
         delivering = true;
@@ -98,11 +101,13 @@ class QueryRun {
 }
 
 /**
- * Passes the rows of the integration's query to `deliver`. If the query writes, that runs inside its transaction,
- * which is rolled back if `deliver` throws.
+ * Passes the rows of the integration's query to `deliver`. If rows are marked before they are delivered, on whichever
+ * connection, it runs inside the transactions that mark them. Those are rolled back if it throws.
  */
-export function deliverQuery(run: RunInfo, integration: Integration, deliver: Deliver): void {
-  // These run outside the transaction, because MySQL commits before it creates a table.
-  for (const target of integration.targets) if (target.writer.kind === "table" && mayMark(integration, target)) target.writer.prepare?.(run);
-  new QueryRun(run, integration, deliver).execute();
+export function deliverQuery(outside: RunInfo, integration: Integration, deliver: Deliver): void {
+  const others = new OtherConnections(outside, integration);
+  const run = { ...outside, markingConnections: others.marking };
+  // These run outside the transactions, because MySQL commits before it creates a table.
+  for (const target of integration.targets) if (target.writer.kind === "table" && mayMark(integration, target, run)) target.writer.prepare?.(run);
+  new QueryRun(run, integration, (inside, batches) => { others.hold(inside, (held) => { deliver(held, batches); }); }).execute();
 }

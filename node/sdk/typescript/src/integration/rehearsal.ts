@@ -7,7 +7,6 @@ import { intentOf } from "./intent";
 import type { Item } from "./item";
 import { shownFile } from "./meta";
 import { reportRehearsed } from "./node";
-import { isListed } from "./order";
 import { Pipeline } from "./pipeline";
 import { RepeatedKeys } from "./repeated";
 import type { Counts, Data, Integration, RunInfo, Target } from "./types";
@@ -21,7 +20,6 @@ function settingsOf(integration: Integration): object {
   return {
     on_invalid: onInvalid,
     on_empty: onEmpty ?? null,
-    order: integration.targets.length > 1 && isListed(integration) ? "listed" : null,
     changed: changed && { key: changed.key.join(", "), compare: changed.compare?.toSorted().join(", ") },
   };
 }

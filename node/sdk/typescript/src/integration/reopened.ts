@@ -61,7 +61,7 @@ export class Reopened {
     this.run = run;
     this.integration = integration;
     this.progress = progress;
-    this.deliversOnce = remembers(integration) || integration.targets.some((target) => mayMark(integration, target));
+    this.deliversOnce = remembers(integration) || integration.targets.some((target) => mayMark(integration, target, run));
   }
 
   /** Claims the rejections of a batch's records, and skips what the targets have received of them. */

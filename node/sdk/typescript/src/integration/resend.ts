@@ -1,7 +1,7 @@
 // Compares a resent record with what the targets have already received of it.
 import { Invalid } from "./errors";
 import type { Identity } from "./identity";
-import type { Item, Leftovers, StoredResponse } from "./item";
+import type { Item, Leftovers, LookupResults, StoredResponse } from "./item";
 import type { Records } from "./node";
 import { dueFor, type Outlet, resultIDsOf } from "./outlet";
 import { resultScope } from "./progress";
@@ -33,6 +33,7 @@ export interface ResendState {
   /** The digest of its group's key. */
   group?: string | undefined;
   collision?: string | undefined;
+  lookups?: LookupResults | undefined;
 }
 
 /** One attempt to resend a record. */

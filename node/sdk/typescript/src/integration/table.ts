@@ -200,7 +200,7 @@ function mirroringOf(options: TableOptions, mirror: MirrorOptions): Mirroring {
 function engineReach(options: TableOptions, run: RunInfo): EngineReach {
   if (isFakeDatabase(options.connection)) return "none";
   // After a write to Aria, a transaction accepts no savepoint.
-  if (inQueryTransaction(run, options.connection)) return engineReachOf(run.transaction!.tx, options);
+  if (inQueryTransaction(run, options.connection)) return engineReachOf(executorOf(run, options.connection), options);
   let reach: EngineReach = "none";
   atomically(run, options.connection, (tx) => { reach = engineReachOf(tx, options); });
   return reach;

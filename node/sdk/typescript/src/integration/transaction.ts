@@ -1,11 +1,14 @@
-// While the transaction of a job's query is open, every statement on its connection is part of it.
+// While a job's run holds a transaction until its delivery, every statement on that connection is part of it.
 import type { SqlExecutor } from "@signalbox/sdk";
+import { dialectOf } from "./node";
 import type { RunInfo } from "./types";
 
-export const inQueryTransaction = (run: RunInfo, connection: string): boolean => run.transaction?.connection === connection;
+export const inQueryTransaction = (run: RunInfo, connection: string): boolean => run.transaction?.has(connection) === true;
 
-export const executorOf = (run: RunInfo, connection: string): SqlExecutor =>
-  inQueryTransaction(run, connection) ? run.transaction!.tx : run.ctx.conn.sql(connection);
+export const executorOf = (run: RunInfo, connection: string): SqlExecutor => run.transaction?.get(connection) ?? run.ctx.conn.sql(connection);
+
+/** Returns a run that also holds the transaction of a connection. */
+export const withTransaction = (run: RunInfo, connection: string, tx: SqlExecutor): RunInfo => ({ ...run, transaction: new Map(run.transaction).set(connection, tx) });
 
 /** Undoes work that throws, so that the transaction can continue. */
 export function withSavepoint<T>(tx: SqlExecutor, work: (tx: SqlExecutor) => T): T {
@@ -28,14 +31,14 @@ export function withSavepoint<T>(tx: SqlExecutor, work: (tx: SqlExecutor) => T):
 
 /** Runs work whose changes are undone if it throws. */
 export const atomically = (run: RunInfo, connection: string, work: (tx: SqlExecutor) => void): void => {
-  if (inQueryTransaction(run, connection)) withSavepoint(run.transaction!.tx, work);
+  if (inQueryTransaction(run, connection)) withSavepoint(executorOf(run, connection), work);
   else run.ctx.conn.sql(connection).transaction(work);
 };
 
 /** Runs a query whose error does not end the run. In PostgreSQL, that error would abort the transaction. */
 export function recoverably<T>(run: RunInfo, connection: string, read: (db: SqlExecutor) => T): T {
   const db = executorOf(run, connection);
-  return inQueryTransaction(run, connection) && run.transaction!.dialect === "postgres" ? withSavepoint(db, read) : read(db);
+  return inQueryTransaction(run, connection) && dialectOf(connection) === "postgres" ? withSavepoint(db, read) : read(db);
 }
 
 /** The database lacks savepoints, or has ended the transaction. */

@@ -1,6 +1,7 @@
 import type { Ctx, SqlExecutor } from "@signalbox/sdk";
 import type { KeyCollation } from "./collation";
 import type { ShapeChanged } from "./errors";
+import type { LookupLog } from "./lookuplog";
 import type { Mirroring } from "./mirror";
 import type { Records } from "./node";
 
@@ -66,8 +67,16 @@ export interface RunInfo {
   readonly doubts?: string[];
   /** The keys of the mirrored tables that need no step, so that a source can compute them. */
   readonly mirrorKeys?: readonly Mirroring["keys"][];
-  /** The open transaction of the job's query. Other statements on its connection must use it. */
-  readonly transaction?: { readonly connection: string; readonly dialect: string; readonly tx: SqlExecutor };
+  /** The transactions that a job's run commits after its delivery, by connection. Other statements on those must use them. */
+  readonly transaction?: ReadonlyMap<string, SqlExecutor>;
+  /** The connections other than that of the job's query through which its rows can be marked. */
+  readonly markingConnections?: readonly string[];
+}
+
+/** A SQL statement of a source or a lookup. */
+export interface Statement {
+  connection: string;
+  sql: string;
 }
 
 /** Up to 1,000 records. */
@@ -100,7 +109,7 @@ export interface Source {
   /** Checks the columns of corrected records. */
   check?: ((records: Data[]) => ShapeChanged | undefined) | undefined;
   /** Set if it runs a SQL statement. It then reads all rows before it returns, except in a preview. */
-  query?: { connection: string; sql: string };
+  query?: Statement;
 }
 
 /** Returns a changed copy of a record, or undefined to skip it. It throws Invalid to reject it. */
@@ -115,13 +124,14 @@ export type Transform = ((record: Data, meta: Meta) => Data) & {
 
 /** A step. `start` is called once per run, and holds its state, such as a cache. */
 export interface Step {
-  /** The statement that it runs. If that writes on the connection of a job's query, it is committed after delivery. */
-  query?: { connection: string; sql: string } | undefined;
+  /** The statement that it runs. If that writes in a job with a query, it is committed after delivery. */
+  query?: Statement | undefined;
   /** Set if it has no effect, so that a mirror may run it for unchanged records. It then only computes, or reads a table. */
   replay?: "computes" | "reads" | undefined;
   /** Whether it can skip a record. */
   skips?: boolean;
-  start(run: RunInfo): Transform;
+  /** `log` is set in an attempt that stores its progress. */
+  start(run: RunInfo, log?: LookupLog): Transform;
 }
 
 /** The settings of the step that skips unchanged records. */
@@ -268,7 +278,7 @@ export interface SourceKeys {
   read: Target["map"];
 }
 
-/** Makes the response to each request a field for later targets. It implies the listed order. */
+/** Makes the response to each request a field for later targets. */
 export interface TargetResponse {
   /** Such as $account. */
   field: string;
@@ -301,12 +311,9 @@ export interface Integration {
   /** The paths of the keys that are not named after their field, for messages.redact. */
   keyPaths?: { [name: string]: string };
   steps?: readonly (Step | GroupStep)[];
+  /** A record reaches a target only after the earlier ones have it. */
   targets: readonly Target[];
-  /**
-   * With `listed`, a record reaches a target only after the earlier ones have it. That also applies to a query with a
-   * table target on its connection. Otherwise the tables of a connection are written together, and files of the whole
-   * run last.
-   */
+  /** Code of earlier releases has it. It has no effect once their upgrade is complete. */
   order?: "listed";
   /** Names the connections, topics and dictionaries for the flow map and for promotion, which read the code. It is not called. */
   uses?: (ctx: Ctx) => unknown;

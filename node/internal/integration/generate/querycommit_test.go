@@ -1,12 +1,11 @@
 package generate
 
 import (
-	"slices"
 	"strings"
 	"testing"
 )
 
-func TestWarnsOfOrder(t *testing.T) {
+func TestWarnsOfHeldWrites(t *testing.T) {
 	parts := strings.NewReplacer(
 		"FILE", "{name: file, file: {format: csv}}", "API", "{name: api, http: {}}",
 		"LOG", "{name: log, connection: db, sql: {table: log}}", "MARK", "{name: mark, connection: db, sql: {table: orders}}",
@@ -15,24 +14,17 @@ func TestWarnsOfOrder(t *testing.T) {
 		"CLAIM", "{name: m, lookup: {query: {connection: db, sql: 'DELETE FROM t RETURNING id'}}}",
 		"QUERY", "source: {query: {connection: db, sql: SELECT * FROM Orders}}")
 	for text, want := range map[string]string{
-		"targets: [FILE, MARK]":                "order_differs mark, file",
-		"targets: [LOG, API, MARK]":            "order_differs log, mark, api",
-		"targets: [LOG, MARK, API, FILE]":      "",
-		"targets: [FILE, MARK], order: listed": "",
-		"targets: [FILE], order: random":       "choice",
-		"QUERY, targets: [FILE, API]":          "order_differs api, file",
-		"QUERY, targets: [FILE, MARK]":         "",
-		"QUERY, targets: [LOG, API, MARK]":     "",
-		"QUERY, targets: [MARK, LOG, API]":     "mark_early api",
-		"QUERY, targets: [UPDATING, API]":      "mark_early api",
-		"QUERY, targets: [API, UPDATING]":      "",
+		"QUERY, targets: [FILE, MARK]":     "",
+		"QUERY, targets: [LOG, API, MARK]": "",
+		"QUERY, targets: [MARK, LOG, API]": "mark_early api",
+		"QUERY, targets: [UPDATING, API]":  "mark_early api",
+		"QUERY, targets: [API, UPDATING]":  "",
 
-		"QUERY, targets: [SECOND, API]": "mark_committed api",
-		"QUERY, targets: [API, SECOND]": "",
+		"QUERY, targets: [SECOND, API]": "",
 
 		"QUERY, steps: [CLAIM]":                                                       "query_writes",
-		"source: {channel: {}}, steps: [CLAIM]":                                       "lookup_writes",
-		"source: {query: {connection: other, sql: SELECT 1}}, steps: [CLAIM]":         "lookup_writes",
+		"source: {channel: {}}, steps: [CLAIM]":                                       "",
+		"source: {query: {connection: other, sql: SELECT 1}}, steps: [CLAIM]":         "query_writes",
 		"QUERY, steps: [{name: m, lookup: {query: {connection: db, sql: SELECT 1}}}]": "",
 
 		"source: {query: {sql: 'WITH d AS (DELETE FROM t RETURNING id) SELECT * FROM d'}}": "query_writes",
@@ -41,8 +33,8 @@ func TestWarnsOfOrder(t *testing.T) {
 	} {
 		var got []string
 		for _, p := range Validate(mustParse(t, "{"+parts.Replace(text)+"}")) {
-			if p.At == "order" || slices.Contains([]string{"mark_early", "mark_committed", "query_writes", "lookup_writes"}, p.Code) {
-				got = append(got, strings.TrimSpace(p.Code+" "+p.Args["names"]+p.Args["name"]))
+			if p.Code == "mark_early" || p.Code == "query_writes" {
+				got = append(got, strings.TrimSpace(p.Code+" "+p.Args["name"]))
 			}
 		}
 		if strings.Join(got, "; ") != want {

@@ -1,0 +1,18 @@
+version: 1
+name: export
+source:
+  job: {}
+  query: {connection: db, sql: 'SELECT id, item FROM orders WHERE done = 0 ORDER BY id'}
+targets:
+  - name: mark
+    connection: db2
+    sql: {driver: sqlite, table: orders, mode: update, key: id}
+    fields: [{to: id, value: id, type: integer}, {to: done, value: 1, type: integer}]
+  - name: api
+    connection: api
+    http: {method: POST, path: /orders}
+    fields: [{to: json.id, value: id, type: integer}]
+  - name: log
+    connection: db
+    sql: {driver: sqlite, table: log, mode: insert}
+    fields: [{to: id, value: id, type: integer}]

@@ -1,0 +1,18 @@
+version: 1
+name: orders
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+steps:
+  - name: found
+    lookup:
+      query: {connection: db, sql: "SELECT price(:s) AS n", params: {s: sku}}
+targets:
+  - name: log
+    connection: db
+    sql: {driver: sqlite, table: log, mode: insert}
+    fields: [{to: id, value: id, type: integer}, {to: n, value: $found.n, type: integer}]
+  - name: api
+    connection: api
+    http: {method: POST, path: /orders}
+    fields: [{to: json.id, value: id, type: integer}, {to: json.n, value: $found.n, type: integer}]
