@@ -92,6 +92,7 @@ type begun struct {
 	Waits     bool   `json:"waits,omitempty"`
 
 	Background bool `json:"background"`
+	Upgrading  bool `json:"upgrading,omitempty"`
 }
 
 // Operations returns the operations that the TypeScript module @signalbox/sdk/integration calls.
@@ -159,6 +160,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	a.CID = a.origin.CID
 	out := begun{Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true, Background: true}
 	out.Open = len(a.open) > 0
+	out.Upgrading = l.cfg.Snapshot().IsUnmigrated()
 	a.setAge()
 	outcomes.Of(c).BeginRun(l.mailRun(a))
 	if a.claim != nil {

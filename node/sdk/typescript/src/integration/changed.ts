@@ -87,7 +87,7 @@ export class Comparison {
     this.fields = JSON.stringify([this.options.key, this.options.compare ?? []]);
     this.precedesGroup = steps.slice(this.index).some((step) => "groupBy" in step);
     this.confirmsAtEnd = this.precedesGroup || run.transaction !== undefined || targets.some(({ writer }) => writer.kind === "run");
-    this.marksRows = targets.some((target) => mayMark(integration, target));
+    this.marksRows = targets.some((target) => mayMark(integration, target, run));
     this.mirrors = targets.flatMap(({ writer }) => (writer.kind === "table" && writer.mirroring ? [writer.mirroring] : []));
   }
 

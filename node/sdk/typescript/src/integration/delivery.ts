@@ -88,7 +88,7 @@ export class Delivery {
     for (let i = 0; i < outlets.length; i++) outlets[i]!.identity = identities[i]!;
     for (let i = 1; i < phases.length; i++) this.deferred.push(new Spool());
     this.tableStages = tableStages.length === 0 ? none : new Map(tableStages.map((stage) => [stage[0]!, new TableStage(run, progress, stage)]));
-    this.marking = resend ? [] : plan.marking;
+    this.marking = resend ? [] : plan.markingIn(run);
     this.files = plan.files.length === 0 ? none : this.startFiles(plan);
     this.tracked = plan.files.length === 0 ? ordered : ordered.filter((outlet) => !(this.files.get(outlet) instanceof SingleFile));
     if (plan.hasResponses) {

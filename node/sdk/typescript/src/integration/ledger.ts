@@ -69,6 +69,8 @@ export interface Begun {
   remembers?: boolean;
   /** A statement can run in the background. */
   background?: boolean;
+  /** The upgrade is not complete, so a member of the previous release may continue the run. */
+  upgrading?: boolean;
   /** An earlier attempt has stored marks. */
   resumed: boolean;
   /** As last committed. */

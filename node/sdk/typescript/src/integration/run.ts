@@ -108,8 +108,8 @@ class Attempt implements ItemDetails {
   }
 
   stateOf(item: Item): Omit<ResendState, "meta"> {
-    const { leftovers, unconfirmed, collision } = item;
-    return { ...this.delivery.receiptsOf(item), leftovers, unconfirmed, notation: this.integration.notation, group: this.pipeline.groupOf(item), collision };
+    const { leftovers, unconfirmed, collision, lookups } = item;
+    return { ...this.delivery.receiptsOf(item), leftovers, unconfirmed, notation: this.integration.notation, group: this.pipeline.groupOf(item), collision, lookups };
   }
 
   run(input: unknown): Counts {
@@ -151,7 +151,7 @@ class Attempt implements ItemDetails {
 
   private processRecords(info: RunInfo, read: () => Iterable<Batch>, resend?: Resend): void {
     const { account, integration } = this;
-    const pipeline = (this.pipeline = new Pipeline(info, integration));
+    const pipeline = (this.pipeline = new Pipeline(info, integration, this.progress, resend?.state.lookups));
     const onSent = (item: Item): void => { account.countSent(item); };
     if (this.mayRepeat && !info.consumes) this.reopened = new Reopened(info, integration, this.progress, pipeline.comparison);
     if (this.mirror) this.blocked = new BlockedRecords(this.plan, this.strict, () => { this.removeAbsent(); });
@@ -386,7 +386,7 @@ export function run(ctx: Ctx, input: unknown, integration: Integration): Counts 
   const info: RunInfo = { ctx, meta, allowEmpty, mirrors: plan.mirrors, mirrorKeys: plan.mirrorKeys, records: new Records(), preview: Boolean(preview), omissions: [], doubts: [], remembers: begun.remembers, overwritesNewer: begun.outdated === "count", ...(resend && { resend: shortID(begun.run) }) };
   try {
     if (begun.rehearsal) return rehearse({ ...info, rehearsal: true }, integration, input);
-    if (!preview) return new Attempt(info, integration, plan, begun).run(input);
+    if (!preview) return new Attempt(info, integration, plan.of(begun), begun).run(input);
     // Only the editor requests a preview, and it expects this result.
     return previewOf(info, integration, preview.records ? [{ records: preview.records }] : integration.source(info, input)) as unknown as Counts;
   } catch (error) {
