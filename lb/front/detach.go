@@ -18,7 +18,9 @@ func (s *Server) survivesDisconnect(method string) bool {
 // serveDetached serves an HTTP/2 request with a context that is not canceled when the client resets
 // the stream. Shutdown waits for the request even if its connection has closed.
 func (s *Server) serveDetached(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithCancelCause(context.WithoutCancel(r.Context()))
+	stream := r.Context()
+	isGone := func() bool { return stream.Err() != nil }
+	ctx, cancel := context.WithCancelCause(context.WithValue(context.WithoutCancel(stream), clientGoneKey{}, isGone))
 	defer cancel(nil)
 	s.mu.Lock()
 	if s.closed {

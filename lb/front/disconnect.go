@@ -21,7 +21,7 @@ type disconnectWatcher struct {
 	ctx           *requestContext // of the current request; nil between requests
 	timer         *time.Timer     // not stopped when a request finishes, since the next one needs it
 	armed         bool            // the timer is running
-	detached      bool            // the request outlives its client, so it is not watched
+	detached      bool            // the request outlives its client, so a disconnect is only recorded
 	predatesTimer bool            // the request started before the timer was armed
 }
 
@@ -36,6 +36,7 @@ type requestContext struct {
 	cancel        context.CancelCauseFunc
 	cause         error // nil means context.Canceled
 	done          bool
+	clientGone    bool   // see [ClientGone]
 	afterFunc     func() // called on cancellation
 	afterFuncUsed bool   // afterFunc cannot be set again
 }
@@ -112,6 +113,9 @@ func (rc *requestContext) Value(key any) any {
 	if key == http.LocalAddrContextKey {
 		return rc.c.net.LocalAddr()
 	}
+	if key == (clientGoneKey{}) {
+		return rc.isClientGone
+	}
 	rc.c.mu.Lock()
 	from := rc.inner
 	rc.c.mu.Unlock()
@@ -129,7 +133,7 @@ func (c *conn) updateWatcher(ctxObserved, bodyRead bool) {
 	defer c.mu.Unlock()
 	w := &c.watcher
 	isNew := ctxObserved && !w.ctxObserved || bodyRead && !w.bodyRead
-	if w.ctx == nil || w.detached || !isNew { // nil: the request has finished
+	if w.ctx == nil || !isNew { // nil: the request has finished
 		return
 	}
 	w.ctxObserved, w.bodyRead = w.ctxObserved || ctxObserved, w.bodyRead || bodyRead
@@ -182,12 +186,17 @@ func (c *conn) backgroundRead() {
 	c.readDeadline = time.Time{}
 	_ = c.net.SetReadDeadline(c.readDeadline) // the read reports any error
 	c.mu.Unlock()
+	started := time.Now()
 	n, err := c.net.Read(c.in.peek[:])
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.in.hasPeek = n > 0
 	connected := isTimeout(err) || c.srv.HalfClose && errors.Is(err, io.EOF)
-	if n == 0 && !connected && w.ctx != nil {
+	switch {
+	case n > 0 || connected || w.ctx == nil:
+	case w.detached:
+		w.ctx.clientGone = time.Since(started) > minWaitBeforeClose || !errors.Is(err, io.EOF)
+	default:
 		w.ctx.finish()
 	}
 	w.readDone = nil
