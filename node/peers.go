@@ -64,6 +64,7 @@ func (n *Node) peerRoutes() http.Handler {
 	n.schedule.Handle(mux)
 	n.messages.Handle(mux)
 	n.failures.Handle(mux)
+	n.ledger.Handle(mux)
 	n.rehearsals.Handle(mux)
 	n.logs.Handle(mux)
 	n.flow.Handle(mux)

@@ -3057,7 +3057,7 @@ export interface Resent {
   outdated?: number;
   /** later input has written records, but their keys were not compared: this is a dry run, or they are not known */
   may_be_outdated?: boolean;
-  /** its outdated records were held back; discard the message, or resend it with overwrite_newer */
+  /** its outdated records were held back or, without outdated, an identical request has since been delivered; discard the message, or resend it with overwrite_newer */
   held?: boolean;
   /** the original message; only in a dry run */
   message?: Message;

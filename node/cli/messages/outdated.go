@@ -46,15 +46,15 @@ func linesOfHeld(o *screen.Screen, results []client.Resent) {
 	if len(ids) > together {
 		ids = []string{"ID"}
 	}
-	o.Line("to retain the newer values: %s", screen.Clean(suggest("messages discard", ids...).line(nil)))
-	o.Line("to overwrite them, repeat this command with %s", overwriteFlag)
+	o.Line("to retain what later input has delivered: %s", screen.Clean(suggest("messages discard", ids...).line(nil)))
+	o.Line("to send it anyway, repeat this command with %s", overwriteFlag)
 }
 
 // heldChoices resolves a group of messages whose outdated records were held back.
 func heldChoices(item todo.TodoItem) []choice {
 	discard := suggest("messages discard").with("--cause", item.Failure.Cause).limitedTo(item)
 	resend := suggest("messages resend").with("--cause", item.Failure.Cause, "--most", strconv.FormatInt(item.Count, 10), overwriteFlag).limitedTo(item)
-	return []choice{choose("to retain the newer values:", discard), choose("or, to overwrite them:", resend)}
+	return []choice{choose("to retain what later input has delivered:", discard), choose("or, to send them anyway:", resend)}
 }
 
 // heldRecordChoices resolves a rejected record that was held back. It still has its original values.

@@ -5,9 +5,10 @@ import { t } from '../../text'
 
 /** Says how many records a resend has held back, and why. It is empty if there are none. */
 export function heldText(items: readonly Resent[]): string {
-  const count = (uncertain: boolean): number => items.filter((one) => one.held === true && (one.may_be_outdated === true) === uncertain).reduce((sum, one) => sum + (one.outdated ?? 1), 0)
+  const count = (uncertain: boolean): number => items.filter((one) => one.held === true && (one.may_be_outdated === true) === uncertain).reduce((sum, one) => sum + (one.outdated ?? 0), 0)
   const [certain, possible] = [count(false), count(true)]
-  return [certain > 0 && t('resend.held', { n: certain }), possible > 0 && t('resend.held.possible', { n: possible })].filter(Boolean).join(' ')
+  const equal = items.filter((one) => one.held === true && !one.outdated).length
+  return [equal > 0 && t('resend.held.equal', { n: equal }), certain > 0 && t('resend.held', { n: certain }), possible > 0 && t('resend.held.possible', { n: possible })].filter(Boolean).join(' ')
 }
 
 /** Offers to send the outdated records that a resend has held back. Nothing if there are none. */
@@ -16,7 +17,7 @@ export function HeldBack({ items = [], busy = false, onSend }: { items: readonly
   if (text === '') return null
   return (
     <div className="box warn" role="alert">
-      <p><strong>{text}</strong> {t('resend.held.help')}</p>
+      <p><strong>{text}</strong> {t(items.some((one) => one.held === true && one.outdated) ? 'resend.held.help' : 'resend.delivered.waiting')}</p>
       <Button variant="default" loading={busy} onClick={onSend}>{t('resend.held.send')}</Button>
     </div>
   )

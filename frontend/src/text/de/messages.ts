@@ -100,6 +100,7 @@ export const messages = {
   'resend.go': 'Erneut senden',
   'resend.held': { one: '{n} Datensatz wurde zurückgehalten, weil eine spätere Eingabe seinen Schlüssel geschrieben oder entfernt hat.', other: '{n} Datensätze wurden zurückgehalten, weil spätere Eingaben ihre Schlüssel geschrieben oder entfernt haben.' },
   'resend.held.ahead': 'Spätere Eingaben haben seitdem Datensätze geschrieben. Was diese überschreiben würde, wird zurückgehalten. Danach können Sie entscheiden.',
+  'resend.held.equal': { one: '{n} Anfrage wurde zurückgehalten, weil inzwischen eine identische zugestellt wurde.', other: '{n} Anfragen wurden zurückgehalten, weil inzwischen identische zugestellt wurden.' },
   'resend.held.file': 'Um sie trotzdem zu senden, senden Sie die Datei auf der Seite ihrer Integration erneut.',
   'resend.held.help': 'Das Senden überschreibt die neueren Werte. Hat eine Spiegelung die Zeile entfernt, fügt das Senden sie wieder hinzu. Um nichts zu ändern, verwerfen Sie den Eintrag. Er bleibt in der Liste, bis Sie entscheiden.',
   'resend.held.label': 'Zurückgehalten',

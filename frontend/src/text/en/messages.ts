@@ -99,6 +99,7 @@ export const messages = {
   'resend.go': 'Resend',
   'resend.held': { one: '{n} record was held back, because later input has written or removed its key.', other: '{n} records were held back, because later input has written or removed their keys.' },
   'resend.held.ahead': 'Later input has written records since. Records that would overwrite them are held back, and you can then decide.',
+  'resend.held.equal': { one: '{n} request was held back, because an identical one has since been delivered.', other: '{n} requests were held back, because identical ones have since been delivered.' },
   'resend.held.file': 'To send them anyway, resend the file on the page of its integration.',
   'resend.held.help': 'Sending overwrites the newer values. If a mirror has removed the row, sending adds it again. To change nothing, discard the entry. It stays listed until you decide.',
   'resend.held.label': 'Held back',

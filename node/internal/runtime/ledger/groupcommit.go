@@ -12,9 +12,12 @@ import (
 
 // A group is always within the limits of one write.
 const (
-	maxGroupEntries = 64
+	maxGroupEntries = 128
 	maxGroupedValue = odb.MaxBatchBytes / maxGroupEntries / 2
 )
+
+// maxJoinedEntries allows for a header and its [requestEntry].
+const maxJoinedEntries = 2
 
 // commitGroup has the entries that one transaction will store.
 type commitGroup struct {
@@ -34,10 +37,11 @@ type commitGroups struct {
 // messages therefore need fewer disk syncs, and a single one does not wait. It ignores the cancellation of ctx.
 func (l *Ledger) writeInGroup(ctx context.Context, cursor record.Cursor, entries []odb.CursorEntry) error {
 	ctx = context.WithoutCancel(ctx)
-	if len(entries) != 1 || len(entries[0].Value) > maxGroupedValue {
+	isLarge := func(e odb.CursorEntry) bool { return len(e.Value) > maxGroupedValue }
+	if len(entries) > maxJoinedEntries || slices.ContainsFunc(entries, isLarge) {
 		return l.write(ctx, cursor, entries)
 	}
-	group, previous, isFirst := l.groups.join(cursor.Name(), entries[0])
+	group, previous, isFirst := l.groups.join(cursor.Name(), entries)
 	if !isFirst {
 		<-group.done
 		return group.err
@@ -53,17 +57,19 @@ func (l *Ledger) writeInGroup(ctx context.Context, cursor record.Cursor, entries
 	return group.err
 }
 
-// join adds an entry to the cursor's open group. If that is new, the caller must write it after the previous one.
-func (c *commitGroups) join(cursor string, entry odb.CursorEntry) (group, previous *commitGroup, isFirst bool) {
+// join adds entries to the cursor's open group. If that is new, the caller must write it after the previous one.
+func (c *commitGroups) join(cursor string, entries []odb.CursorEntry) (group, previous *commitGroup, isFirst bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	group = c.latest[cursor]
-	if group == nil || group.started || len(group.entries) == maxGroupEntries {
+	if group == nil || group.started || len(group.entries)+len(entries) > maxGroupEntries {
 		previous, isFirst = group, true
 		group = &commitGroup{entries: map[string]odb.CursorEntry{}, done: make(chan struct{})}
 		c.latest[cursor] = group
 	}
-	group.entries[entry.Key] = entry
+	for _, entry := range entries {
+		group.entries[entry.Key] = entry
+	}
 	return group, previous, isFirst
 }
 

@@ -625,7 +625,7 @@
     - code: invalid_record
       meaning: An integration has rejected its input as a whole.
     - code: held_back
-      meaning: A resend has held back [outdated records](records.md#outdated-records). Discard the message, or resend it with `--overwrite-newer`.
+      meaning: A resend has held back [outdated records](records.md#outdated-records), or a request whose [identical copy](records.md#retries-by-the-sender) was delivered. Discard the message, or resend it with `--overwrite-newer`.
     - code: replica_merged
       meaning: The [cause](causes.md) of the finding that a returning node's replica was merged.
     - code: runs_parked

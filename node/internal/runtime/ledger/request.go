@@ -1,0 +1,196 @@
+package ledger
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"signalbox.internal/lb/front"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/odb"
+)
+
+const (
+	retryWindow    = 24 * time.Hour // in which an identical request is a retry
+	maxRequestKeys = 200            // of one entry
+)
+
+// errEqualDelivered holds back the resend of a failed request.
+var errEqualDelivered = errors.New("it was held back, because an identical request has since been delivered; " +
+	"discard the message, or resend it anyway to deliver it a second time")
+
+// request connects the attempts at a synchronous request: the first, the sender's identical retries, and resends.
+// The lock of its progress guards it.
+type request struct {
+	fingerprint string // constant
+	fromSender  bool   // it is no resend
+	hasOwnID    bool   // see [service.Identity.Repeatable]
+	senderWaits func() bool
+	writtenKeys func() []uint64 // nil if entry has them
+	deactivate  func()
+
+	entry      requestEntry
+	claimed    bool           // it continues the run of an earlier attempt
+	overtaken  bool           // later input has written keys of that run, so it starts again
+	unanswered bool           // the sender has received no success
+	others     []requestEntry // of identical requests that are unanswered too
+}
+
+// isRetry reports whether a sender repeats a request for which it has received no success.
+func (r *request) isRetry() bool { return r != nil && r.fromSender && r.claimed }
+
+func (r *request) isOvertaken() bool { return r != nil && r.overtaken }
+
+// joinRequest gives the attempt at a synchronous request the run of the identical one that it repeats, if any.
+func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
+	c := a.call
+	if !isSynchronousRequest(c) {
+		return nil
+	}
+	now := l.cfg.Now()
+	r := &request{fromSender: c.RepeatID == "", hasOwnID: c.Identity.Repeatable, deactivate: func() {}}
+	r.entry = requestEntry{Key: a.key, Service: c.Service, RequestID: c.Identity.ID, Started: now, Sent: now, Call: a.ID, Node: l.cfg.Node}
+	r.senderWaits = func() bool { return r.fromSender && !front.ClientGone(ctx) }
+	if r.fromSender {
+		r.fingerprint = fingerprintOf(c)
+	} else {
+		var h header
+		if _, err := l.read(ctx, progressCursor(a.integration), headerID(a.key), &h); err != nil {
+			return unavailable(err)
+		}
+		r.fingerprint, r.unanswered = h.Request, true
+	}
+	if r.fingerprint == "" {
+		return nil
+	}
+	a.request = r
+	c.AtEnd(func() { l.endRequest(context.WithoutCancel(ctx), a) })
+	switch err := l.claimRun(ctx, a); {
+	case errors.Is(err, errEqualDelivered):
+		return service.Errorf(http.StatusUnprocessableEntity, todo.CodeHeldBack, "%v", err)
+	case err != nil:
+		return unavailable(err)
+	case r.isRetry():
+		a.key, a.formerKey, a.control.Redelivered = r.entry.Key, "", true
+		c.Identity.ID, c.Identity.Repeatable = r.entry.RequestID, true
+		a.linkMessage()
+	case !r.claimed:
+		r.deactivate = l.activate(r.fingerprint, &activeRequest{a.key, r.senderWaits})
+		r.writtenKeys = a.announcedKeys
+	}
+	return nil
+}
+
+// linkMessage makes the attempts at a request one message, which the first success resolves.
+func (a *attempt) linkMessage() {
+	if e := a.call.Exchange; e != nil {
+		e.Identity, e.Redelivered = "request:"+a.key, a.request.claimed
+	}
+}
+
+// announcedKeys returns all keys that an attempt writes, or nil if they are not known or too many.
+func (a *attempt) announcedKeys() []uint64 {
+	if a.turn == nil {
+		return nil
+	}
+	a.turn.queue.mu.Lock()
+	defer a.turn.queue.mu.Unlock()
+	if len(a.turn.keys) > maxRequestKeys {
+		return nil
+	}
+	return slices.Collect(maps.Keys(a.turn.keys))
+}
+
+// checkDelivered holds back the unchanged resend of a request if an identical one has since succeeded.
+func (a *attempt) checkDelivered(entry requestEntry) error {
+	resend, e := a.control.Resend, a.call.Exchange
+	isCorrected := e != nil && e.Correction != nil
+	if resend != nil && resend.SkipOutdated && !isCorrected && !entry.Delivered.IsZero() {
+		return errEqualDelivered
+	}
+	return nil
+}
+
+// checkOvertaken decides whether a retry is newer input instead, because its keys have had other values since. The
+// attempt must have taken its turn. A request with its own ID is always the same input.
+func (l *Ledger) checkOvertaken(ctx context.Context, a *attempt) error {
+	r := a.request
+	if !r.isRetry() || r.hasOwnID {
+		return nil
+	}
+	if err := l.awaitKeys(ctx, a, nil); err != nil {
+		return err
+	}
+	err := l.withWrites(ctx, a.integration, func(log *loadedWrites) {
+		isLater := func(key uint64) bool { return log.writes[key].micros > r.entry.Age }
+		anyKey := len(r.entry.Keys) == 0 && log.latest > r.entry.Age
+		r.overtaken = r.entry.Age == 0 || anyKey || isLater(unknownKey) || slices.ContainsFunc(r.entry.Keys, isLater)
+	})
+	if err != nil {
+		return unavailable(err)
+	}
+	return nil
+}
+
+// endRequest runs last when the call ends. Unless the sender receives a success, it stores the run before the response,
+// so that any node finds it for the retry.
+func (l *Ledger) endRequest(ctx context.Context, a *attempt) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	r, hasFailed, hasBegun := a.request, a.call.Failure() != nil, a.control.Resumes()
+	defer r.deactivate()
+	if !hasFailed {
+		l.noteDelivered(ctx, a)
+	}
+	if !hasFailed && r.senderWaits() {
+		if r.claimed && !a.stored { // its header was pruned, so no commit has deleted the entry
+			_ = l.write(ctx, progressCursor(a.integration), []odb.CursorEntry{requestDeletion(r.fingerprint, a.key)})
+		}
+		return
+	}
+	r.unanswered, r.entry.Node = true, ""
+	isInvalid := a.ended && !a.Done && !a.dirty && !a.stored
+	mayHaveHeader := r.claimed || r.hasOwnID || !r.fromSender
+	switch {
+	case !hasBegun && r.claimed:
+		_ = l.writeRequest(ctx, a, r.entry) // otherwise the next attempt asks this node
+		return
+	case !hasBegun && mayHaveHeader, isInvalid:
+		return
+	}
+	if r.fromSender && hasFailed {
+		a.linkMessage()
+	}
+	l.saveUnanswered(ctx, a)
+}
+
+// saveUnanswered stores a run whose call has ended, or leaves that to the background. The caller holds a.mu.
+func (l *Ledger) saveUnanswered(ctx context.Context, a *attempt) {
+	a.dirty = true
+	err := l.saveWith(ctx, a.progress, l.writeInGroup)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err == nil {
+		delete(l.unsaved, a.key)
+	} else if len(l.unsaved) < maxUnsaved {
+		l.unsaved[a.key] = a.progress
+	}
+}
+
+// noteDelivered makes resends hold back the identical requests that a successful attempt has not continued.
+func (l *Ledger) noteDelivered(ctx context.Context, a *attempt) {
+	for _, other := range a.request.others {
+		if !other.Delivered.IsZero() {
+			continue
+		}
+		next := other
+		next.Delivered = l.cfg.Now()
+		if _, err := l.replaceRequest(ctx, a, other, func() requestEntry { return next }); err != nil {
+			l.cfg.Log.WarnContext(ctx, "cannot record that an identical request was delivered", "integration", a.integration, "error", err)
+		}
+	}
+}

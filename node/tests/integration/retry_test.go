@@ -1,0 +1,238 @@
+package integration_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+)
+
+const (
+	signUp        = `{"company":"Acme","person":"Ann","age":1}`
+	accountsInbox = "channel: {transport: file, connection: inbox, attempts: 1, backoff: 10ms, file: {pattern: '*.csv', settle: 0s, every: 100ms}, messages: {}}\n  format: csv"
+)
+
+// deploySignUps deploys testdata/accounts.yaml with a synchronous channel, and waits until the nodes serve it.
+func (s *site) deploySignUps(nodes []*nodetest.Node, replacements ...string) {
+	s.t.Helper()
+	path := "/accounts-" + strings.ToLower(s.t.Name()[strings.LastIndex(s.t.Name(), "/")+1:])
+	s.deployAccounts(append(replacements, accountsInbox, "channel: {path: "+path+", method: POST}\n  format: json")...)
+	for _, n := range nodes {
+		s.becomes("an invalid request is rejected", "422", func() (any, error) { return s.signUp(n, `{"age":"x"}`), nil })
+	}
+}
+
+func (s *site) signUp(n *nodetest.Node, body string, headers ...string) int {
+	return n.Do(http.MethodPost, "/"+s.name, body, append(headers, "Content-Type", "application/json")...).Status
+}
+
+// hasUnresolved waits until the log and To do have that many failed requests, and returns their IDs.
+func (s *site) hasUnresolved(want int) (ids []string) {
+	s.t.Helper()
+	s.becomes("unresolved and grouped messages", fmt.Sprint(want, want), func() (any, error) {
+		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Channel: s.name, Unresolved: true})
+		if err != nil {
+			return nil, err
+		}
+		ids = nil
+		for _, m := range page.Items {
+			ids = append(ids, m.ID)
+		}
+		groups, err := s.API.FailureGroups(s.t.Context(), client.FailureGroupQuery{Service: s.name + ".run"})
+		return fmt.Sprint(len(ids), groups.Total), err
+	})
+	return ids
+}
+
+func TestSenderRetries(t *testing.T) {
+	t.Parallel()
+	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}})
+	other := nodetest.Join(t, "second", s.JoinToken(client.CreateJoinToken{}).Token)
+	for name, test := range map[string]func(*site, *accountsAPI, []*nodetest.Node){
+		"continues": continueRetry, "keyed": resolveKeyedRetry, "resent": retryAfterResend, "together": retryTogether,
+		"equal": holdEqualRequest, "overtaken": restartOvertakenRetry,
+	} {
+		s.sub(name, func(s *site) {
+			api := newAccountsAPI()
+			s.serve("crm", "retries: 0", api.ServeHTTP)
+			test(s, api, []*nodetest.Node{s.Node, other})
+		})
+	}
+}
+
+func continueRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {
+	s.deploySignUps(nodes)
+	api.fail("Ann", http.StatusServiceUnavailable)
+	for _, n := range nodes {
+		s.equal("status during the outage", s.signUp(n, signUp), http.StatusBadGateway)
+	}
+	s.hasUnresolved(1)
+	api.fail("Ann", 0)
+	s.equal("status of another request", s.signUp(nodes[0], `{"company":"Acme","person":"Bob","age":1}`), http.StatusOK)
+	s.equal("status of the retry", s.signUp(nodes[0], signUp), http.StatusOK)
+	s.equal("received", api, "[Acme Acme] [Bob@2 Ann@1]")
+	s.equal("keys of the contact", api.distinctKeys("Ann"), 1)
+	s.hasUnresolved(0)
+
+	s.equal("status of an equal order", s.signUp(nodes[1], signUp), http.StatusOK)
+	s.equal("received", api, "[Acme Acme Acme] [Bob@2 Ann@1 Ann@3]")
+}
+
+func resolveKeyedRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {
+	s.deploySignUps(nodes)
+	api.fail("Ann", http.StatusServiceUnavailable)
+	s.signUp(nodes[0], signUp, "Idempotency-Key", "1")
+	s.hasUnresolved(1)
+	api.fail("Ann", 0)
+	s.signUp(nodes[1], signUp, "Idempotency-Key", "2")
+	s.signUp(nodes[1], signUp, "Idempotency-Key", "1")
+	s.equal("received", api, "[Acme Acme] [Ann@2 Ann@1]")
+	s.hasUnresolved(0)
+}
+
+func retryAfterResend(s *site, api *accountsAPI, nodes []*nodetest.Node) {
+	s.deploySignUps(nodes)
+	api.fail("Ann", http.StatusServiceUnavailable)
+	s.signUp(nodes[0], signUp)
+	s.signUp(nodes[1], signUp)
+	api.fail("Ann", 0)
+	s.resend(s.hasUnresolved(1)[0], "")
+	s.equal("status of the retry", s.signUp(nodes[0], signUp), http.StatusOK)
+	s.equal("received", api, "[Acme] [Ann@1]")
+	s.hasUnresolved(0)
+}
+
+// Of six equal requests, one is the retry. The others are further orders.
+func retryTogether(s *site, api *accountsAPI, nodes []*nodetest.Node) {
+	s.deploySignUps(nodes)
+	api.fail("Ann", http.StatusServiceUnavailable)
+	s.signUp(nodes[0], signUp)
+	api.fail("Ann", 0)
+	var senders sync.WaitGroup
+	for _, n := range slices.Repeat(nodes, 3) {
+		senders.Go(func() {
+			if status := s.signUp(n, signUp); status != http.StatusOK {
+				s.t.Errorf("got the status %d", status)
+			}
+		})
+	}
+	senders.Wait()
+	s.equal("accounts and contacts", fmt.Sprint(len(api.accounts), len(api.contacts)), "6 6")
+	s.equal("keys of the contacts", api.distinctKeys("Ann"), 6)
+	s.hasUnresolved(0)
+}
+
+// Two equal requests fail at the same time, and only one is retried.
+func holdEqualRequest(s *site, api *accountsAPI, nodes []*nodetest.Node) {
+	var arrived sync.WaitGroup
+	var recovered atomic.Bool
+	arrived.Add(len(nodes))
+	s.serve("crm", "retries: 0", func(w http.ResponseWriter, r *http.Request) {
+		if recovered.Load() || !strings.HasSuffix(r.URL.Path, "/contacts") {
+			api.ServeHTTP(w, r)
+			return
+		}
+		arrived.Done()
+		arrived.Wait()
+		w.WriteHeader(http.StatusInternalServerError)
+	})
+	s.deploySignUps(nodes)
+	var senders sync.WaitGroup
+	for _, n := range nodes {
+		senders.Go(func() { s.signUp(n, signUp) })
+	}
+	senders.Wait()
+	s.hasUnresolved(2)
+	recovered.Store(true)
+	s.equal("status of the retry", s.signUp(nodes[0], signUp), http.StatusOK)
+	ids := s.hasUnresolved(1)
+	s.resentAs(s.resendOne(client.Resend{IDs: ids, Key: "held"}), "refused", 0, true)
+	s.equal("contacts", len(api.contacts), 1)
+	s.resentAs(s.resendOne(client.Resend{IDs: ids, OverwriteNewer: true}), "done", 0, false)
+	s.equal("accounts and contacts", fmt.Sprint(len(api.accounts), len(api.contacts)), "2 2")
+	s.hasUnresolved(0)
+}
+
+func restartOvertakenRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {
+	db := s.useDatabase("postgres")
+	s.exec(db, "CREATE TABLE companies (name text PRIMARY KEY, person text)")
+	table := "- {name: companies, connection: db, sql: {driver: postgres, table: companies, mode: upsert, key: [name]}, fields: [{to: name, value: company}, {to: person, value: person}]}"
+	s.deploySignUps(nodes, "# between", table)
+	failThenSend := func(later string) {
+		api.fail("Ann", http.StatusServiceUnavailable)
+		s.equal("status during the outage", s.signUp(nodes[0], signUp), http.StatusBadGateway)
+		api.fail("Ann", 0)
+		s.equal("status of the later request", s.signUp(nodes[1], later), http.StatusOK)
+		s.equal("status of the retry", s.signUp(nodes[0], signUp), http.StatusOK)
+		s.hasRows(db, "SELECT name, person FROM companies ORDER BY name", "Acme,Ann", "Bolt,Bob")
+		s.hasUnresolved(0)
+	}
+	failThenSend(`{"company":"Bolt","person":"Bob","age":1}`)
+	s.equal("after input with another key", api, "[Acme Bolt] [Bob@2 Ann@1]")
+	failThenSend(`{"company":"Acme","person":"Cy","age":1}`)
+	s.equal("after input with its key", api, "[Acme Bolt Acme Acme Acme] [Bob@2 Ann@1 Cy@4 Ann@5]")
+}
+
+// The first request succeeds after its sender has stopped waiting.
+func TestRetryAfterTimeout(t *testing.T) {
+	t.Parallel()
+	s, api := newSite(t), newAccountsAPI()
+	respond := make(chan struct{})
+	s.serve("crm", "", func(w http.ResponseWriter, r *http.Request) {
+		<-respond
+		api.ServeHTTP(w, r)
+	})
+	s.deploySignUps([]*nodetest.Node{s.Node})
+	send := func() error {
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		defer cancel()
+		_, err := nodetest.TryDo(ctx, http.MethodPost, s.Traffic+"/"+s.name, signUp, "Content-Type", "application/json")
+		return err
+	}
+	for range 2 {
+		s.equal("the request has timed out", send() != nil, true)
+	}
+	close(respond)
+	s.equal("status of the retry", s.signUp(s.Node, signUp), http.StatusOK)
+	s.equal("received", api, "[Acme] [Ann@1]")
+}
+
+func TestRetryAfterKill(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	testkit.NoRerun(t)
+	t.Parallel()
+	binary, dir := kittest.Binary(t), testkit.DataDir(t)
+	up := func() (*nodetest.Process, *site) {
+		p := nodetest.Up(t, binary, dir)
+		info := node.Info{Dir: dir, Traffic: p.Traffic, Control: p.Control, CA: p.CA, Token: p.Token}
+		return p, siteOf(t, &nodetest.Node{T: t, API: p.API, Info: info})
+	}
+	process, first := up()
+	api, kill := newAccountsAPI(), sync.OnceFunc(process.Kill)
+	api.observe = func(name string) {
+		if name == "Ann" {
+			kill()
+		}
+	}
+	first.serve("crm", "", api.ServeHTTP)
+	first.deploySignUps([]*nodetest.Node{first.Node})
+	_, err := nodetest.TryDo(t.Context(), http.MethodPost, first.Traffic+"/"+first.name, signUp, "Content-Type", "application/json")
+	first.equal("the request has no response", err != nil, true)
+
+	_, s := up()
+	s.name = first.name
+	s.equal("status of the retry", s.signUp(s.Node, signUp), http.StatusOK)
+	s.equal("received", api, "[Acme] [Ann@1 Ann@1]")
+	s.equal("keys of the interrupted request", api.distinctKeys("Ann"), 1)
+}
