@@ -130,6 +130,7 @@ func (n *Node) openStores() {
 		Node:        n.cfg.Name,
 		Cursors:     n.durable,
 		Leases:      n.store,
+		Nodes:       n.peers,
 		Letters:     n.letters,
 		Messages:    func() *messagelog.Log { return n.messages },
 		FailedFiles: n.failedFiles,

@@ -133,6 +133,8 @@ var (
 	TurnLease = lease(Declaration{Name: "lock/integration/mirror/*", Owner: "runtime/ledger"})
 	// PruneLease lets one node prune [IntegrationProgress] in each period.
 	PruneLease = lease(Declaration{Name: "lock/integration/prune", Owner: "runtime/ledger"})
+	// RequestLease lets one of several identical requests continue a run, by the run's key.
+	RequestLease = lease(Declaration{Name: "lock/integration/request/*", Owner: "runtime/ledger"})
 	// ProgressLease supplies the fence for writing [IntegrationProgress], by a random ID. It excludes no other writer.
 	ProgressLease = lease(Declaration{Name: "lock/integration/*", Owner: "runtime/ledger"})
 	// MemoryLease is held by the run that changes [IntegrationMemory], by the ID of its service.

@@ -138,6 +138,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 		return nil, invalidArgs("integration.begin: a call can run one integration, which needs a name")
 	}
 	a := l.newAttempt(ctx, c, in.Name)
+	if err := l.joinRequest(ctx, a); err != nil {
+		return nil, err
+	}
 	if !a.direct {
 		if err := l.awaitEarlierCall(ctx, c, a.key); err != nil {
 			return nil, err
@@ -146,6 +149,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	a.remembers = in.Remembers
 	if in.Overwrites {
 		if err := l.takeTurn(ctx, a); err != nil {
+			return nil, err
+		}
+		if err := l.checkOvertaken(ctx, a); err != nil {
 			return nil, err
 		}
 	}
@@ -264,7 +270,7 @@ func (l *Ledger) resume(ctx context.Context, a *attempt) (err error) {
 	case err != nil:
 		a.unread = true
 	case !a.stored:
-	case h.Done && a.isNewSubmission():
+	case h.Done && a.isNewSubmission(), a.request.isOvertaken():
 		a.ID, a.Allocated, a.Updated = newRunID(), h.Allocated, h.Updated
 		a.HasResponses = h.HasResponses
 		a.Age = a.newAge()
@@ -294,7 +300,7 @@ func (a *attempt) isNewSubmission() bool {
 	case a.call.RepeatID != "":
 		return a.control.Repeat
 	case a.direct:
-		return true
+		return !a.request.isRetry()
 	case a.call.Message == nil, a.control.Redelivered, a.control.Resumes():
 		return false
 	}

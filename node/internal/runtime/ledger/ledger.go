@@ -16,6 +16,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/internal/storage/deadletter"
@@ -37,6 +38,7 @@ type Config struct {
 	Node     string
 	Cursors  odb.Cursors // must encrypt
 	Leases   odb.Leases
+	Nodes    *peer.Nodes
 	Letters  *deadletter.Store
 	Messages func() *messagelog.Log
 	Snapshot func() *odb.Snapshot
@@ -75,6 +77,8 @@ type Ledger struct {
 	unsaved map[string]*progress     // by key: those of ended attempts that the ODB lacks
 	pending map[generation]*updates
 
+	requests map[string][]*activeRequest // by fingerprint
+
 	superseded map[string]int // the attempts to discard a message, by its correlation ID
 }
 
@@ -87,6 +91,7 @@ func New(cfg Config) *Ledger {
 		writes:     writeLogs{unsaved: map[string]writes{}, loaded: map[string]*loadedWrites{}},
 		groups:     commitGroups{latest: map[string]*commitGroup{}},
 		superseded: map[string]int{},
+		requests:   map[string][]*activeRequest{},
 		CounterVec: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "signalbox_integration_records_total", Help: "Records that integrations have read on this node, by their first outcome: written, skipped or rejected.",
 		}, []string{"integration", "outcome"}),

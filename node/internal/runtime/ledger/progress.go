@@ -77,6 +77,8 @@ type header struct {
 
 	Age int64 `json:"age,omitempty"` // see [ageState]; only if the integration overwrites by key
 
+	Request string `json:"request,omitempty"` // the fingerprint, while it has a [requestEntry]
+
 	HasResponses bool `json:"has_responses,omitempty"` // it or an earlier run of the message has stored any
 
 	TruncationReported bool `json:"truncation_reported,omitempty"` // an attempt has failed with that reason
@@ -93,7 +95,8 @@ func (h *header) hasMarks() bool { return h.Chunks > 0 || h.Tail.size() > 0 }
 // progress is a run's header, and what has yet to be stored.
 type progress struct {
 	generation
-	key string
+	key     string
+	request *request // nil unless it is a synchronous request
 
 	mu sync.Mutex
 	header
@@ -142,6 +145,7 @@ func (l *Ledger) saveWith(ctx context.Context, p *progress, write func(context.C
 		next.Chunks++
 	}
 	next.Allocated = max(next.Allocated, next.Chunks)
+	entries = append(entries, p.requestEntries(&next)...)
 	for batch := range slices.Chunk(append(entries, entryOf(headerID(p.key), next)), odb.MaxBatchBytes/odb.MaxCursorValue) {
 		if err := write(ctx, cursor, batch); err != nil {
 			return err

@@ -25,6 +25,8 @@ func (h *header) hasExpired(now time.Time, hasUnresolved func(*header) bool) boo
 	switch age := now.Sub(h.Updated); {
 	case !h.Done:
 		return age > keepUnfinished && !hasUnresolved(h)
+	case h.Request != "":
+		return age > retryWindow
 	case h.Bulk:
 		return age > keepBulk
 	default:
