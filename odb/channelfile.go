@@ -19,7 +19,7 @@ type FileRules struct {
 
 	Subfolders int `json:"subfolders,omitempty" title:"Subfolder levels" help:"How many levels of subfolders are read too; 0 reads only the folder itself. Links, hidden folders and the channel's own folders (done, failed, work, discarded, rejected, progress) are never read. The name of such a file includes its folder." min:"0" max:"20" example:"5" advanced:"true" class:"portable"`
 
-	OldestFirst bool `json:"oldest_first" title:"Oldest file first" help:"Process waiting files by modification time and then by name, so that older data cannot overwrite newer data. Unless max_in_flight is above 1, one node at a time then polls a remote folder. Turn it off if the names carry the order." default:"true" was:"false" advanced:"true" class:"portable"`
+	OldestFirst bool `json:"oldest_first" title:"Oldest file first" help:"Process waiting files by modification time and then by name, so that older data cannot overwrite newer data. Unless max_in_flight is above 1, one node at a time then polls a shared folder. Turn it off if the names carry the order." default:"true" was:"false" advanced:"true" class:"portable"`
 
 	InPlace bool `json:"in_place" title:"Process in place" help:"For servers that permit only downloading and deleting. Requires after=delete. The channel creates no folders and renames nothing: one node polls, failed files stay where they are, and the ODB records failures and progress." advanced:"true" class:"portable"`
 

@@ -25,7 +25,7 @@ func (w *batchesWorkload) setup(c *cluster) fixture {
 	return fixture{
 		every: time.Second,
 		definitions: fmt.Sprintf("kind: outgoing\nname: tables\nspec: {type: folder, folder: {root: %q}}\n---\n", w.inbox) +
-			"kind: channel\nname: batches\nspec: {transport: file, connection: tables, service: batches.take, file: {batch: 1, settle: 0s, every: 250ms}}\n",
+			"kind: channel\nname: batches\nspec: {transport: file, connection: tables, service: batches.take, max_in_flight: 2, file: {batch: 1, settle: 0s, every: 250ms}}\n",
 		code: `
 export const take = service({ name: "batches.take", handle(ctx, [row]) {
   const { id: token, batch, file } = ctx.message;

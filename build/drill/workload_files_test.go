@@ -29,7 +29,7 @@ func (w *filesWorkload) setup(c *cluster) fixture {
 	return fixture{
 		every: 500 * time.Millisecond,
 		definitions: fmt.Sprintf("kind: outgoing\nname: inbox\nspec: {type: folder, folder: {root: %q}}\n---\n", w.inbox) +
-			"kind: channel\nname: files\nspec: {transport: file, connection: inbox, service: files.take, file: {settle: 0s, every: 250ms}}\n",
+			"kind: channel\nname: files\nspec: {transport: file, connection: inbox, service: files.take, max_in_flight: 2, file: {settle: 0s, every: 250ms}}\n",
 		code: `
 export const take = service({ name: "files.take", handle(ctx, { id }) {
   const { id: token, attempt, file } = ctx.message;

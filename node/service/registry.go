@@ -43,6 +43,13 @@ func (p *Prepared) Module() Module { return p.module }
 // Names returns the names of the services in it, sorted.
 func (p *Prepared) Names() []string { return slices.Sorted(maps.Keys(p.entries)) }
 
+// MarkOrdered sets [Info.Ordered] for a service, if the module has it. Call it before the module is bound.
+func (p *Prepared) MarkOrdered(name string) {
+	if e := p.entries[name]; e != nil {
+		e.ordered = true
+	}
+}
+
 // retain adds a holder; false when the module is closed already.
 func (p *Prepared) retain() bool {
 	for {
@@ -73,6 +80,7 @@ type entry struct {
 	inFlight *atomic.Int64 // shared by all versions of the service
 
 	lacksLayout bool // its input type has HL7 messages without that member
+	ordered     bool // see [Info.Ordered]
 }
 
 func newEntry(m Module, s Service) (*entry, error) {
@@ -190,6 +198,7 @@ type Info struct {
 	Settings Settings
 	InFlight int64
 	MaxInput int64 // bytes of JSON that the service can hold at most; 0: as many as the node
+	Ordered  bool  // a later message can overwrite an earlier one, so channels must start them in order
 }
 
 // Sized is a service that can hold no longer input than so many bytes of JSON.
@@ -217,7 +226,7 @@ func (r *Registry) Get(name string) (Info, bool) {
 func (e *entry) info() Info {
 	info := Info{
 		Spec: e.spec, Package: e.module.Package(), Hash: e.module.Hash(), Engine: e.module.Engine(),
-		Settings: e.settings, InFlight: e.inFlight.Load(),
+		Settings: e.settings, InFlight: e.inFlight.Load(), Ordered: e.ordered,
 	}
 	if s, ok := e.service.(Sized); ok {
 		info.MaxInput = s.MaxInput()

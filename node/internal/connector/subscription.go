@@ -14,6 +14,11 @@ type Subscription struct {
 
 	// Exclusive reports that no other node consumes the channel.
 	Exclusive bool
+	// Lapsed reports whether the lease behind Exclusive has expired. After a freeze, that shows before any context is
+	// canceled. It can be nil.
+	Lapsed func() bool
+	// Ordered implements [Subscription.NeedsOrder]. It can be nil.
+	Ordered func() bool
 	// Upgrading reports whether a member still runs the previous release. It can be nil.
 	Upgrading func() bool
 	// Cursor is the channel's durable position. It is nil unless the link requires a single
@@ -44,6 +49,10 @@ func (s Subscription) ClusterTime() time.Time {
 	}
 	return s.Now()
 }
+
+// NeedsOrder reports whether the channel's service needs all messages in order, on whichever node. It does no I/O, and
+// its result changes with deployments.
+func (s Subscription) NeedsOrder() bool { return s.Ordered != nil && s.Ordered() }
 
 // ReportGap reports that the channel may have missed messages, for example because the remote system
 // has forgotten its position. reason says what happened and what to try. It does not block.

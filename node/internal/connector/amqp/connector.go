@@ -51,6 +51,8 @@ type link struct {
 	current      atomic.Pointer[publishers]
 	histories    sync.Map // *history by queue name
 	resumePoints sync.Map // by channel ID and queue
+
+	otherConsumers sync.Map // by channel ID: the time.Time since which its queue has had one
 }
 
 var errTimeout = errors.New("the broker did not respond within the connection's timeout")

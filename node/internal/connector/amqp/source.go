@@ -64,7 +64,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		session: conn, link: l, spec: channel.S, history: l.historyOf(channel.S.AMQP.Queue), reportGap: channel.ReportGap, topology: known,
 		revoked: make(chan struct{}), inspecting: newTurn(), stream: position, resume: l.resumePointOf(channel.ID, channel.S.AMQP.Queue),
 	}
-	if err := s.await(ctx, func() error { return s.start(channel.Name) }); err != nil {
+	if err := s.open(ctx, channel); err != nil {
 		s.close()
 		if hasCode(err, amqp091.NotFound) {
 			return nil, fmt.Errorf("%w; create it, or let the channel declare it with amqp.declare or amqp.exchange_type", err)
@@ -80,10 +80,17 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 	return s, nil
 }
 
-func (s *source) start(name string) (err error) {
-	if err := s.declare(); err != nil {
+func (s *source) open(ctx context.Context, channel connector.Subscription) error {
+	if err := s.await(ctx, s.declare); err != nil {
 		return err
 	}
+	if err := s.awaitPredecessor(ctx, channel); err != nil {
+		return err
+	}
+	return s.await(ctx, func() error { return s.start(channel.Name) })
+}
+
+func (s *source) start(name string) (err error) {
 	if s.ch, err = s.conn.Channel(); err != nil {
 		return err
 	}
@@ -176,9 +183,14 @@ func (s *source) Backlog(ctx context.Context) (connector.Backlog, error) {
 }
 
 func (s *source) measure(ctx context.Context) (connector.Backlog, error) {
+	queue, err := s.inspectQueue(ctx)
+	return connector.Backlog{Messages: int64(queue.Messages)}, err
+}
+
+func (s *source) inspectQueue(ctx context.Context) (amqp091.Queue, error) {
 	select {
 	case <-s.revoked:
-		return connector.Backlog{}, s.cause
+		return amqp091.Queue{}, s.cause
 	default:
 	}
 	var queue amqp091.Queue
@@ -187,9 +199,9 @@ func (s *source) measure(ctx context.Context) (connector.Backlog, error) {
 		return err
 	})
 	if err != nil {
-		return connector.Backlog{}, fmt.Errorf("check queue %q: %w", s.spec.AMQP.Queue, err)
+		return amqp091.Queue{}, fmt.Errorf("check queue %q: %w", s.spec.AMQP.Queue, err)
 	}
-	return connector.Backlog{Messages: int64(queue.Messages)}, nil
+	return queue, nil
 }
 
 // query uses the control channel of a running source.

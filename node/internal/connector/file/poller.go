@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/platform/glob"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/lease"
 )
 
 // Receive starts the source of a file channel on the named node.
@@ -39,6 +40,7 @@ func newPoller(s System, channel connector.Subscription) (*poller, error) {
 		system: s, channel: channel.Name, channelID: channel.ID, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile, Tracked(channel.S)),
 		held: map[string]bool{}, skipped: map[string]error{}, unsettled: map[string]unsettled{},
 		downloads: downloadsOf(s), copies: map[string]*localCopy{}, problems: map[string]connector.Stuck{}, now: channel.ClusterTime, dir: channel.Dir,
+		lapsed: channel.Lapsed,
 	}
 	if p.downloads == nil {
 		p.now = time.Now
@@ -67,6 +69,7 @@ type poller struct {
 	spec      *odb.ChannelSpec
 	pattern   glob.Pattern
 	marker    marker
+	lapsed    func() bool // see [connector.Subscription.Lapsed]
 
 	downloads *Downloads // nil for a local folder
 	staging   staging
@@ -108,6 +111,9 @@ var errNameInUse = errors.New("a file with this name is being processed; try aga
 func (p *poller) poll(ctx context.Context, look func(context.Context) error, take func(context.Context, candidate) (*connector.Delivery, error)) (*connector.Delivery, error) {
 	for {
 		for len(p.queue) > 0 {
+			if err := p.checkLease(); err != nil {
+				return nil, err
+			}
 			next := p.queue[0]
 			p.queue = p.queue[1:]
 			if !p.hold(next.Name) {
@@ -131,11 +137,22 @@ func (p *poller) poll(ctx context.Context, look func(context.Context) error, tak
 		if !backoff.Sleep(ctx, time.Until(p.next)) {
 			return nil, ctx.Err()
 		}
+		if err := p.checkLease(); err != nil {
+			return nil, err
+		}
 		p.retryUnsettled(ctx)
 		if err := look(ctx); err != nil {
 			return nil, err
 		}
 	}
+}
+
+// checkLease prevents a node that was frozen from claiming the files of its successor.
+func (p *poller) checkLease() error {
+	if p.lapsed != nil && p.lapsed() {
+		return lease.ErrLost
+	}
+	return nil
 }
 
 // enqueue queues the files that have not changed for file.settle, and schedules the next poll.

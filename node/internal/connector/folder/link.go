@@ -117,8 +117,11 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 	return file.Receive(ctx, l, l.node, channel)
 }
 
-// SingleConsumer implements [connector.Singleton].
+// SingleConsumer implements [connector.Singleton]. The order of files needs one only if the folder is shared.
 func (*link) SingleConsumer(channel *odb.ChannelSpec) bool { return file.Tracked(channel) }
+
+// Mount implements [connector.Mounted].
+func (l *link) Mount() connector.Mount { return file.Mount{System: l, Node: l.node} }
 
 // Close implements [connector.Link].
 func (l *link) Close() error { return nil }

@@ -59,7 +59,7 @@ func (s *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		src.strategy, err = openFollower(ctx, t, channel)
 	} else {
 		every = t.ClaimFor.Std() / 3
-		src.strategy, err = openClaimer(ctx, t)
+		src.strategy, err = openClaimer(ctx, t, channel.NeedsOrder)
 	}
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -27,7 +28,7 @@ func TestSources(t *testing.T) {
 			defer running.Wait()
 			tests := map[string]func(*testing.T, *sourceDB){
 				"claimed rows": claimedRows, "completion column": completionColumn, "claims expire": claimsExpire, "claimed keys": claimedKeys,
-				"competing": competing, "wrong settings": wrongSettings,
+				"competing": competing, "ordered rows": orderedRows, "wrong settings": wrongSettings,
 				"equal positions": equalPositions, "late commit": lateCommit, "resume": resume, "start": start, "changed rows": changedRows,
 				"ID types": idTypes, "random history": randomHistory,
 				"reset from the start": resetFromStart, "reset from the saved position": resetFromSaved, "reset by settings": resetBySettings, "no reset": noReset,
@@ -119,6 +120,32 @@ func claimedKeys(t *testing.T, d *sourceDB) {
 	if got := second.expect("2", "5"); got[0].Key != "a" {
 		t.Errorf("key = %q, want a", got[0].Key)
 	}
+}
+
+// orderedRows checks that no row overtakes the claim of a failed node, and that four sources deliver all rows in order.
+func orderedRows(t *testing.T, d *sourceDB) {
+	const rows = 60
+	r := d.newRig(t, sqltest.OutboxColumns)
+	r.ordered = true
+	r.exec(`INSERT INTO {table} (claimed_by, claimed_until) VALUES ('dead', 99999999999999)` + strings.Repeat(", (NULL, NULL)", rows-1))
+	ctx, cancel := context.WithCancel(t.Context())
+	var consumers sync.WaitGroup
+	defer consumers.Wait()
+	defer cancel()
+	var delivered atomic.Int64
+	for i := range 4 {
+		s := r.open(fmt.Sprintf(`,"batch":%d`, 2+3*i))
+		consumers.Go(func() {
+			for m, err := s.Next(ctx); err == nil; m, err = s.Next(ctx) {
+				if want := fmt.Sprint(delivered.Add(1)); m.ID != want {
+					t.Errorf("got row %s, want %s", m.ID, want)
+				}
+				_ = m.Settle(ctx, connector.Done, nil) // a failure leaves the row in the table
+			}
+		})
+	}
+	r.exec("UPDATE {table} SET claimed_until = 5 WHERE id = 1")
+	testkit.Eventually(t, "the table is empty", func() bool { return r.count("1 = 1") == 0 })
 }
 
 // competing checks that four sources process each row once, and each key in order.

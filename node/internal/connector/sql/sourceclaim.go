@@ -21,6 +21,8 @@ const (
 	maxIDs = 500
 	// parked is the claim expiry of a failed row that is too large for a dead letter.
 	parked = math.MaxInt64
+	// wholeTable is the chain of every row if the service needs all of them in order.
+	wholeTable = "*"
 )
 
 // claimer is the [strategy] for an outbox table. It claims rows with a conditional UPDATE, so no
@@ -31,6 +33,8 @@ type claimer struct {
 	now     string // SQL: the database's clock in Unix milliseconds
 	pending string // SQL: the row has not been processed
 	free    string // SQL: the row has no valid claim
+
+	needsOrder func() bool // see [connector.Subscription.NeedsOrder]; can be nil
 
 	mu   sync.Mutex
 	held map[string]*claim // by [rowRef.name]; includes rows whose claim is being attempted
@@ -66,8 +70,9 @@ func newClaimer(t *table, node string) *claimer {
 	return c
 }
 
-func openClaimer(ctx context.Context, t *table) (*claimer, error) {
+func openClaimer(ctx context.Context, t *table, needsOrder func() bool) (*claimer, error) {
 	c := newClaimer(t, t.link.host.Node())
+	c.needsOrder = needsOrder
 	if _, err := c.exec(ctx, c.claimSQL()+" AND 1 = 0", map[string]any{"token": c.token, "ids": list{nil}}); err != nil {
 		return nil, c.advise(err)
 	}
@@ -154,10 +159,17 @@ func (c *claimer) changedAll(affected int64, refs []rowRef) bool {
 }
 
 // candidates returns the first rows that can be claimed. A row cannot while another source has
-// claimed any row with its key.
+// claimed any row of its chain.
 func (c *claimer) candidates(ctx context.Context) (refs []rowRef, err error) {
 	condition, limit := c.pending+" AND "+c.free, c.batch
-	if c.KeyColumn != "" {
+	ordered := c.needsOrder != nil && c.needsOrder()
+	chainOf := func(row []any) string {
+		if ordered {
+			return wholeTable
+		}
+		return valueText(row[1])
+	}
+	if c.KeyColumn != "" || ordered {
 		condition, limit = c.pending, c.link.rowLimit(lookahead*c.batch)
 	}
 	columns := c.exact(c.IDColumn, "id") + ", " + c.exact(c.KeyColumn, "key") + ", " + c.ClaimedByColumn + ", CASE WHEN " + c.free + " THEN 1 ELSE 0 END AS signalbox_free"
@@ -167,15 +179,15 @@ func (c *claimer) candidates(ctx context.Context) (refs []rowRef, err error) {
 	}
 	busy := map[string]bool{}
 	for _, row := range rows {
-		if key := valueText(row[1]); key != "" && valueText(row[3]) != "1" && !c.isToken(row[2]) {
-			busy[key] = true
+		if chain := chainOf(row); chain != "" && valueText(row[3]) != "1" && !c.isToken(row[2]) {
+			busy[chain] = true
 		}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, row := range rows {
-		ref := rowRef{id: row[0], key: valueText(row[1]), expired: row[2] != nil}
-		if valueText(row[3]) == "1" && !busy[ref.key] && c.held[ref.name()] == nil && len(refs) < c.batch {
+		ref := rowRef{id: row[0], key: valueText(row[1]), chain: chainOf(row), expired: row[2] != nil}
+		if valueText(row[3]) == "1" && !busy[ref.chain] && c.held[ref.name()] == nil && len(refs) < c.batch {
 			refs = append(refs, ref)
 		}
 	}
@@ -183,7 +195,7 @@ func (c *claimer) candidates(ctx context.Context) (refs []rowRef, err error) {
 }
 
 // won returns the candidates that were claimed although another source was competing. It
-// releases those that follow a lost row with the same key.
+// releases those that follow a lost row of the same chain.
 func (c *claimer) won(ctx context.Context, candidates []rowRef) (refs []rowRef, err error) {
 	owned, err := c.owned(ctx, candidates)
 	if err != nil {
@@ -192,11 +204,11 @@ func (c *claimer) won(ctx context.Context, candidates []rowRef) (refs []rowRef, 
 	var lost []rowRef
 	broken := map[string]bool{}
 	for _, ref := range candidates {
-		if owned[ref.name()] && !broken[ref.key] {
+		if owned[ref.name()] && !broken[ref.chain] {
 			refs = append(refs, ref)
 			continue
 		}
-		lost, broken[ref.key] = append(lost, ref), ref.key != ""
+		lost, broken[ref.chain] = append(lost, ref), ref.chain != ""
 	}
 	return refs, c.release(ctx, lost)
 }

@@ -29,6 +29,8 @@ type tableRig struct {
 	box    *box
 	table  string
 	cursor *memoryCursor
+
+	ordered bool // the service needs all rows in order
 }
 
 func (d *sourceDB) newRig(t *testing.T, columns string) *tableRig {
@@ -68,7 +70,7 @@ func (r *tableRig) tryOpen(settings string) (*reader, error) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	subscription := connector.Subscription{Cursor: r.cursor}
+	subscription := connector.Subscription{Cursor: r.cursor, Ordered: func() bool { return r.ordered }}
 	subscription.Name, subscription.S = "rows", spec.(*odb.ChannelSpec)
 	source, release, err := r.box.Receive(r.t.Context(), subscription)
 	if err != nil {

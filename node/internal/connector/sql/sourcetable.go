@@ -31,8 +31,9 @@ type table struct {
 type rowRef struct {
 	id       any
 	key      string
-	position any  // only when polling by position
-	expired  bool // an earlier claim on the row has expired
+	chain    string // rows with the same one are claimed in order, by one source at a time; empty for none
+	position any    // only when polling by position
+	expired  bool   // an earlier claim on the row has expired
 }
 
 func (r rowRef) name() string { return valueText(r.id) }

@@ -27,6 +27,15 @@ func Code(files map[string][]byte) deploy.Generated {
 		return deploy.Generated{}
 	}
 	m, err := generate.Parse(text)
+	code := codeOf(files, m, err)
+	if err == nil && m.Overwrites() {
+		code.Ordered = generate.ServiceName(m)
+	}
+	return code
+}
+
+// codeOf is [Code] for a package's model, or the error of parsing it.
+func codeOf(files map[string][]byte, m model.Model, err error) deploy.Generated {
 	var result generate.Result
 	if err == nil {
 		result = generate.Generate(m)
@@ -40,7 +49,7 @@ func Code(files map[string][]byte) deploy.Generated {
 	case err != nil:
 		return deploy.Generated{Errors: []engine.Message{{Text: err.Error()}}}
 	}
-	errs, warnings := messagesOf(text, result.Problems)
+	errs, warnings := messagesOf(files[model.File], result.Problems)
 	if len(errs) == 0 {
 		errs = triggerErrors(files, m, result)
 	}

@@ -16,6 +16,7 @@ type Generated struct {
 	Files    map[string][]byte // replace those of the package; nil if it runs its own code
 	Errors   []engine.Message  // reject a new version; a stored one runs its own code
 	Warnings []engine.Message
+	Ordered  string // the service that needs its messages in order, if any; also set if the package runs its own code
 	// Differences warns about definitions that are not as the package describes them. It may be nil.
 	Differences func(*odb.Snapshot) []engine.Message
 }

@@ -117,6 +117,7 @@ func (m *modules) build(ctx context.Context, src Source, hash string) (_ *servic
 	if err != nil {
 		return nil, false, odb.Errorf(odb.Invalid, "prepare package", src.Name, "%w", err)
 	}
+	p.MarkOrdered(g.Ordered)
 	return p, deferred, nil
 }
 

@@ -12,9 +12,11 @@ const resumeWindow = 3 * time.Second
 
 // yieldsTo reports whether this node leaves a free lease to the node that last consumed. That one may have a
 // backlog, which this node's messages would overtake, even if the buffer has since been turned off.
-func (cr *channelRunner) yieldsTo(holder string, electionBegan time.Time) bool {
+// An election for the order of messages also waits for nodes that have yet to notice it, and consume without the lease.
+func (cr *channelRunner) yieldsTo(r role, holder string, electionBegan time.Time) bool {
 	last := cmp.Or(cr.formerNode, holder)
-	return cr.buffer != nil && last != "" && last != cr.m.cfg.Node && time.Since(electionBegan) < resumeWindow
+	mayOvertake := r.forOrder || cr.buffer != nil && last != ""
+	return mayOvertake && last != cr.m.cfg.Node && time.Since(electionBegan) < resumeWindow
 }
 
 // retainsLease reports whether a poller that has stopped leaves its lease to its successor on this node,

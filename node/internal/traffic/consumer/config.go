@@ -36,6 +36,8 @@ type Connections interface {
 	connector.Singleton
 	// Receive opens the source of a channel. release is called after the source is closed.
 	Receive(ctx context.Context, channel connector.Subscription) (source connector.Source, release func(), err error)
+	// UseMount calls use if a connection is [connector.Mounted].
+	UseMount(connection string, use func(connector.Mount) error) error
 	// Input returns a transport's [connector.Descriptor.Input], which can be nil.
 	Input(transport string) connector.InputFunc
 	// Check pings a connection, unless its logins are delayed.

@@ -15,8 +15,10 @@ import (
 // role describes how this node consumes a channel: together with other nodes, or as the only consumer.
 type role struct {
 	singleton bool // the connection permits only one consumer
-	exclusive bool // this node is the only consumer, because of singleton or the nodes setting
+	exclusive bool // this node is the only consumer, because of singleton, forOrder or the nodes setting
+	forOrder  bool // it is the only one because of the order of messages; see [channelRunner.consumeInOrder]
 	cursor    connector.Cursor
+	lapsed    func() bool // see [connector.Subscription.Lapsed]
 }
 
 var errNodeJoined = errors.New("another node has joined; electing the consumer")
@@ -73,7 +75,7 @@ func (cr *channelRunner) consumeUnpaused(ctx, callCtx context.Context) {
 		return
 	}
 	if !r.singleton && (cr.channel.S.Nodes != "one" || cr.usesTopics()) { // topics elect their own consumer
-		cr.consume(ctx, callCtx, role{})
+		cr.consumeInOrder(ctx, callCtx)
 		return
 	}
 	singleNodeCtx, exit, othersGone := cr.m.singleNode.enter(ctx, errNodeJoined)
@@ -85,8 +87,8 @@ func (cr *channelRunner) consumeUnpaused(ctx, callCtx context.Context) {
 	cr.consumeUncontested(singleNodeCtx, callCtx, r)
 }
 
-// consumeUncontested consumes without an election, because the channel is pinned to this node or the cluster
-// has no other node. It acquires the lease only as the cursor's fencing token, so a source that uses no cursor
+// consumeUncontested consumes without an election, because the channel is pinned to this node or no other node
+// competes with it. It acquires the lease only as the cursor's fencing token, so a source that uses no cursor
 // does not depend on the ODB.
 func (cr *channelRunner) consumeUncontested(ctx, callCtx context.Context, r role) {
 	fence := &onDemandLease{m: cr.m, declared: cr.channelLease()}
@@ -129,7 +131,7 @@ func (cr *channelRunner) consumeElected(ctx, callCtx context.Context, r role, ot
 			if cr.fills && holder != cr.m.cfg.Node {
 				cr.buffer.ForgetReceipts()
 			}
-			return !cr.yieldsTo(holder, began)
+			return !cr.yieldsTo(r, holder, began)
 		},
 		Work: func(leased context.Context, held *lease.Held) {
 			cr.setElection(nil)
@@ -162,5 +164,6 @@ func (cr *channelRunner) consumeAsLeader(ctx, callCtx context.Context, r role, h
 	if r.singleton && cr.m.cfg.Cursors != nil {
 		r.cursor = cursor{cr.m.cfg.Cursors, cr.channel.ID, heldFence(held)}
 	}
+	r.lapsed = func() bool { return time.Now().After(held.Until()) }
 	cr.consume(ctx, callCtx, r)
 }

@@ -146,6 +146,10 @@ func run(t testing.TB, name string, s *store, b connector.Connector, h service.S
 		r.specs["broker"] = `{"type":"websocket","url":"wss://feed.test","security":"key"}`
 		r.specs["channel/orders"] = `{"transport":"websocket","connection":"broker","service":"orders.import"}`
 	}
+	if b.Type() == "folder" {
+		r.specs["broker"] = `{"type":"folder","ping_every":"0s"}`
+		r.specs["channel/orders"] = `{"transport":"file","connection":"broker","service":"orders.import","timeout":"1h"` + settings + "}"
+	}
 	r.apply(nil)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)

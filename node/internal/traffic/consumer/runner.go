@@ -63,6 +63,8 @@ type channelRunner struct {
 
 	fileListing chan struct{} // admits one listing of files at a time
 
+	absentHolder atomic.Pointer[absentHolder] // see [channelRunner.sharesFolder]
+
 	gaps       *gapLog // shared by all versions of the channel
 	progress   progressTracker
 	arrivals   arrivalTracker

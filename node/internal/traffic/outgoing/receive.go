@@ -55,6 +55,19 @@ func (m *Manager) SingleConsumer(channel *odb.ChannelSpec) bool {
 	return ok && link.SingleConsumer(channel)
 }
 
+// UseMount calls use if a connection is [connector.Mounted]. It fails if the connection is not active.
+func (m *Manager) UseMount(connection string, use func(connector.Mount) error) error {
+	c, err := m.acquire(connection, nil)
+	if err != nil {
+		return err
+	}
+	defer c.release()
+	if link, ok := c.link.(connector.Mounted); ok {
+		return use(link.Mount())
+	}
+	return nil
+}
+
 // Input returns the function that converts the messages of a transport into service input, or nil if the
 // transport has none.
 func (m *Manager) Input(transport string) connector.InputFunc {

@@ -1,0 +1,20 @@
+package model
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+)
+
+// Overwrites reports whether a record can replace an earlier one with its key, so that the order of inputs matters. It
+// corresponds to overwrites in the SDK.
+func (m Model) Overwrites() bool {
+	return m.ChangedStep() != nil || slices.ContainsFunc(m.Targets, Target.overwrites)
+}
+
+func (t Target) overwrites() bool {
+	if t.HTTP != nil {
+		return strings.EqualFold(t.HTTP.Method, http.MethodPut) || strings.EqualFold(t.HTTP.Method, http.MethodPatch)
+	}
+	return t.SQL != nil && t.SQL.Mode != "insert" && len(t.SQL.Key) > 0
+}
