@@ -17,6 +17,9 @@ type Stream struct {
 	// Interrupted reports that a node had taken the message and stopped without settling it.
 	Interrupted bool
 
+	// Remote reports that the content is downloaded each time that it is read.
+	Remote bool
+
 	// Open opens the content. The caller closes it before it settles the delivery.
 	Open func(ctx context.Context) (Content, error)
 

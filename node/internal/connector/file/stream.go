@@ -47,6 +47,7 @@ var errReplaced = errors.New("the file was changed while it was being processed"
 func (p *poller) stream(c *claim) *connector.Stream {
 	// In place, only an interruption leaves a finished journal for the same ID.
 	s := &connector.Stream{Name: path.Base(p.pathOf(c.Name)), Size: c.size(), Interrupted: c.interrupted || c.inPlace, IsPart: partSuffix.MatchString(c.Name)}
+	s.Remote = p.downloads != nil && c.local == nil
 	var late *localCopy // made after an attempt has shown that the listed size is wrong
 	s.Open = func(ctx context.Context) (connector.Content, error) {
 		c := *c

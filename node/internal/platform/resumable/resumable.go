@@ -3,6 +3,7 @@ package resumable
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -21,9 +22,19 @@ type Run struct {
 	Stopping    func() bool // asks the service to stop at its next checkpoint; can be nil
 
 	Resend *Resend // nil unless an operator resends the message
+	File   *File   // nil unless the message is a file that is streamed
 
 	began, stopped, progressed, everProgressed, gone, final atomic.Bool
 	freeAttempts                                            int
+}
+
+// File lets a service recognize a file whose message ID has changed.
+type File struct {
+	// Checksum identifies the content, which its first call reads. It returns "" if that is impossible, or would need
+	// another download.
+	Checksum func(context.Context) string
+	// Session has the values that the service retains until the channel's source is closed.
+	Session *sync.Map
 }
 
 // Resend is an operator's request to process a message again. The service sets its results before its call ends.

@@ -29,15 +29,21 @@ func (l *Ledger) findHeader(ctx context.Context, a *attempt) (h header, err erro
 			return h, err
 		}
 	}
+	h.Checksum, h.FileMessage = a.Checksum, a.FileMessage // the file may have been corrected or copied
 	if a.call.RepeatID != "" {
 		aliases = append(aliases, a.fileKey())
 	}
 	for _, key := range aliases {
 		if key != a.key && err == nil {
-			err = l.write(ctx, cursor, []odb.CursorEntry{entryOf(headerID(key), header{Alias: a.key, Service: a.Service, Updated: l.cfg.Now()})})
+			err = l.storeAlias(ctx, a, key, a.key)
 		}
 	}
 	return h, err
+}
+
+func (l *Ledger) storeAlias(ctx context.Context, a *attempt, from, to string) error {
+	alias := header{Alias: to, Service: a.Service, Updated: l.cfg.Now()}
+	return l.write(ctx, progressCursor(a.integration), []odb.CursorEntry{entryOf(headerID(from), alias)})
 }
 
 // fileKey identifies the current content of an attempt's file.

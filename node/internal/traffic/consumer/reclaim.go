@@ -186,7 +186,7 @@ func (ref *sourceRef) deliver(ctx context.Context, d *connector.Delivery, c *ser
 	defer cr.m.calls.Add(-1)
 	c.Service, c.Message.Meta = cmp.Or(c.Service, cr.channel.S.Service), d.Meta
 	if r := resumable.Of(ctx, c); r != nil {
-		r.Stopping = ref.closing.Load
+		r.Stopping, r.File = ref.closing.Load, cr.resumableFile(d)
 	}
 	sequence := cr.newCallSequence(d)
 	reply, err := ref.resend(ctx, sequence, c, run)

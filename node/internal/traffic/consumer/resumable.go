@@ -15,6 +15,7 @@ func (p *processor) allowResuming(ctx context.Context) {
 		return
 	}
 	p.resumable = &resumable.Run{Redelivered: p.delivery.Redelivered || p.delivery.Attempt > 1, QueueEntry: p.delivery.QueueEntry}
+	p.resumable.File = p.resumableFile(p.delivery.Delivery)
 	if p.listens || p.delivery.Irreplaceable {
 		return
 	}

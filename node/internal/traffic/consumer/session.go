@@ -27,7 +27,8 @@ type session struct {
 	startedAt  time.Time
 	settledAny atomic.Bool // a message has been settled
 
-	drain drainState
+	drain        drainState
+	serviceState sync.Map // see resumable.File.Session
 
 	settleCtx     context.Context // for settlements that start before shortenTimeouts is called
 	cancelSettles context.CancelFunc
