@@ -157,6 +157,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if err := l.recognizeFile(ctx, a); err != nil {
+		return nil, err
+	}
 	if err := l.resume(ctx, a); err != nil {
 		return nil, unavailable(err)
 	}

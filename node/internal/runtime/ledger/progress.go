@@ -87,6 +87,8 @@ type header struct {
 	FileChannel string `json:"file_channel,omitempty"`
 	FileMessage string `json:"file_message,omitempty"`
 
+	Checksum string `json:"checksum,omitempty"` // of a file's content, if it is known
+
 	Targets json.RawMessage `json:"targets,omitempty"` // to which the marks refer; only the SDK reads them
 }
 
