@@ -10,7 +10,7 @@ import (
 // OnceRecord is the record of a ctx.once operation, or of a device write or workflow step whose outcome is unknown.
 type OnceRecord struct {
 	Key        string        `json:"key"`
-	Kind       string        `json:"kind" jsonschema:"once, write, mail, hl7 or step"`
+	Kind       string        `json:"kind" jsonschema:"once, write, mail, hl7, commit or step"`
 	State      string        `json:"state" jsonschema:"running, done or lost (the outcome is unknown)"`
 	Version    string        `json:"version" jsonschema:"changes with each attempt and decision"`
 	At         time.Time     `json:"at" jsonschema:"when the operation started"`
@@ -19,8 +19,8 @@ type OnceRecord struct {
 	Service    string        `json:"service,omitempty" jsonschema:"absent in a record of an earlier release"`
 	CID        string        `json:"cid,omitempty"`
 	Connection string        `json:"connection,omitempty" jsonschema:"the last connection on which the operation may have had an effect, if known"`
-	Target     string        `json:"target,omitempty" jsonschema:"the address of a device write"`
-	Value      string        `json:"value,omitempty" jsonschema:"the value of a device write; may be truncated. It requires messages.read_role"`
+	Target     string        `json:"target,omitempty" jsonschema:"the address of a device write, or the tables of a commit"`
+	Value      string        `json:"value,omitempty" jsonschema:"the value of a device write, or the first row of a commit; may be truncated. It requires messages.read_role"`
 	Withheld   string        `json:"withheld,omitempty" jsonschema:"why the value is absent: role, settings (messages.content or messages.redact) or key (it cannot be decrypted, nor can the business keys)"`
 	Keys       []BusinessKey `json:"keys,omitempty"`
 	Warning    string        `json:"warning,omitempty"`

@@ -116,7 +116,7 @@ workflow step, give the step's result; its run continues.`,
 			return a.decided("settled", out)
 		}),
 	}
-	cmd.Flags().StringVar(&result, "result", "", "the JSON that ctx.once or the workflow step returns; not for a device write or a mail")
+	cmd.Flags().StringVar(&result, "result", "", "the JSON that ctx.once or the workflow step returns; not for a device write, a mail or a commit")
 	cmd.Flags().BoolVar(&in.Force, "force", false, "replace a stored result without running the operation again, or omit its remaining device writes")
 	decisionFlags(cmd, &in)
 	return cmd

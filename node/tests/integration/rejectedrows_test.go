@@ -172,6 +172,21 @@ func guardRemainingRows(s *site, db database) {
 	s.drop("3.xml", `<invoice no="R3" currency="EUR"><line><sku>C</sku><qty>9</qty></line></invoice>`)
 	s.failed("small")
 	s.hasRows(db, rows, "A", "R1")
+
+	// A message that fails as a whole has no rejected record, so its rows are an unknown outcome.
+	s.exec(db, "DELETE FROM heads", "DELETE FROM details", "DROP TRIGGER capitals", "ALTER TABLE heads ENGINE = MyISAM")
+	s.deploy("invoices", "name: invoices", "name: whole\non_invalid: fail", "postgres", db.driver,
+		"invoices, mode: upsert, key: [id]", "heads, mode: insert", "items, mode: replace, key: [invoice]", "details, mode: insert")
+	s.drop("1.xml", `<invoice no="R1" currency="EUR"><line><sku>A</sku><qty>1</qty></line><line><sku>B</sku><qty>9</qty></line></invoice>`)
+	s.equal("cause", s.unknownCommit(1).Cause.Code, "rows_remain")
+	s.exec(db, "ALTER TABLE details DROP CONSTRAINT small")
+	_, err = s.API.Resend(s.t.Context(), client.Resend{IDs: []string{s.deadLetter()}})
+	s.must(err)
+	s.hasRows(db, rows, "A", "R1")
+	s.exec(db, "DELETE FROM heads", "DELETE FROM details")
+	s.decideCommit(s.unknownCommit(1), false, 0)
+	s.resend(s.deadLetter(), "")
+	s.hasRows(db, rows, "A", "B", "R1")
 }
 
 // TestRejectedRowCost measures what a violated CHECK adds to a load of 10,000 rows, and what an invalid number adds.

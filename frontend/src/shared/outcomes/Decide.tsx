@@ -34,7 +34,7 @@ export function Decide({ cluster, record, verb, onClose }: { cluster: Cluster; r
   const decide = useDecide(cluster.id, verb)
   if (decide.data) return <Decided cluster={cluster} record={record} decided={decide.data} onClose={onClose} />
   const { key, version } = record
-  const needsResult = verb === 'settle' && !['write', 'mail', 'hl7'].includes(record.kind)
+  const needsResult = verb === 'settle' && !['write', 'mail', 'hl7', 'commit'].includes(record.kind)
   const completed = record.state === 'done'
   const force = completed || (needsResult && record.warning !== undefined)
   const result = needsResult ? parsed(text) : undefined

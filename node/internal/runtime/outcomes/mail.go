@@ -25,6 +25,8 @@ type mailProgress struct {
 	Complete bool     `json:"complete,omitempty"` // both lists together are all recipients
 	HL7      bool     `json:"hl7,omitempty"`      // it is an HL7 message
 
+	Question *Question `json:"question,omitempty"` // set if it is an [Effect]
+
 	Corrected string `json:"corrected,omitempty"` // the identity of the message whose correction is unconfirmed
 
 	Origin  mailOrigin `json:"origin,omitzero"`   // of a service's mail
@@ -211,6 +213,9 @@ func (t *Tracker) awaitMail(ctx context.Context, o odb.Once) error {
 		return errMailChanged()
 	}
 	t.update(func() { t.mails.unknown[o.Key] = true })
+	if q := d.question(); q != nil {
+		return errUndecided(d.Connection, *q)
+	}
 	if d.Mail != nil && d.Mail.HL7 {
 		return mailoutcome.UnknownHL7(d.Connection)
 	}
@@ -219,7 +224,7 @@ func (t *Tracker) awaitMail(ctx context.Context, o odb.Once) error {
 
 // errMailChanged makes a message start again without using an attempt.
 func errMailChanged() error {
-	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "an operator or another attempt has just changed the outcome of a mail")
+	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "an operator or another attempt has just changed the outcome of a mail or write")
 }
 
 func recipientDigest(key, recipient string) string {

@@ -11,14 +11,14 @@ import (
 // decideMail records whether the recipients of a mail's unconfirmed transaction have it.
 func (l *Ledger) decideMail(ctx context.Context, op string, in api.OnceDecision, sent bool) (Decision, error) {
 	if len(in.Result) > 0 && string(in.Result) != "null" {
-		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "a mail has no result; omit it")
+		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "this operation has no result; omit it")
 	}
 	o, err := l.undecided(ctx, op, &in)
 	if err != nil {
 		return Decision{}, err
 	}
 	if o.State != odb.OnceLost {
-		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "the server has confirmed the mail, or another operator has settled or released it")
+		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "the server has confirmed it, or another operator has settled or released it")
 	}
 	d, to := mailDetailsOf(o), l.decided(o)
 	corrected := l.correctionOf(ctx, d)
@@ -27,7 +27,14 @@ func (l *Ledger) decideMail(ctx context.Context, op string, in api.OnceDecision,
 	d.At = l.cfg.Now()
 	to.Left, to.Answer = forever, d.encode()
 	out := Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages, correction: corrected}
-	if !sent {
+	switch q := d.question(); {
+	case sent:
+	case q != nil:
+		out.unawaited = &q.Unawaited
+		if q.NoResend {
+			out.waiting = nil
+		}
+	default:
 		out.unawaited = notice(base.NewCause(base.CauseMailNotAwaited),
 			"no failed message or rejected record has this mail or HL7 message; a run that is still in progress sends it, and otherwise you must send it again yourself")
 	}

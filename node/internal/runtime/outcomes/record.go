@@ -195,6 +195,8 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Warning: cmp.Or(d.Held, d.Later), Cause: d.cause(),
 	}
 	switch {
+	case d.question() != nil:
+		r.Kind, r.Warning, r.Cause = d.question().Kind, d.question().Warning.Text, d.question().Warning.Cause
 	case d.Mail != nil && d.Mail.HL7:
 		r.Kind = "hl7"
 	case d.Mail != nil && d.Mail.Asked:

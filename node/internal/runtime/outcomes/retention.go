@@ -108,6 +108,11 @@ func (l *Ledger) CheckResend(ctx context.Context, m api.Message, bulk bool) (war
 	case err != nil && m.Status == http.StatusFailedDependency:
 		return "", fmt.Errorf("cannot check whether it has a write with an unknown outcome; try again when the ODB is available: %w", err)
 	}
+	if bulk && m.Code == CodeUnknown {
+		if key, _ := l.unknownOf(ctx, m, isMail); key != "" {
+			return "", fmt.Errorf("its write may have taken effect; check the remote system, then settle or release the unknown outcome %s", key)
+		}
+	}
 	if bulk && mailoutcome.IsUnknown(m.Error) {
 		if key, _ := l.unknownOf(ctx, m, isMail); key != "" { // after an error, the call itself holds the mail back
 			return "", fmt.Errorf("its mail or HL7 message may have been sent; check whether it has arrived, then settle or release the unknown outcome %s", key)

@@ -22,7 +22,7 @@ func (h Handlers) listOnce(c *endpoint.Call, in outcomeswire.ListOnceInput) (api
 	page, err := h.Ledger.ListWithSteps(c.Context(), in, h.Workflows, c.Content())
 	var read []string
 	for _, r := range page.Items {
-		hasContent := r.Kind == "write" || r.Kind == "mail" || r.Kind == "hl7" || r.Value != "" // a tool call has its arguments
+		hasContent := r.Kind == "write" || r.Kind == "mail" || r.Kind == "hl7" || r.Value != "" // a tool call has its arguments, and a commit its first row
 		if hasContent && r.Withheld == "" {
 			read = append(read, r.Key)
 		}

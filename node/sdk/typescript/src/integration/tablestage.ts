@@ -6,8 +6,9 @@ import type { Item } from "./item";
 import { type Due, dueFor, type Outlet } from "./outlet";
 import type { Progress } from "./progress";
 import { detailsOf } from "./refusal";
+import { type CommitOptions, TableCommit } from "./tablecommit";
 import { SkippingWrite } from "./tableskip";
-import { atomically, NoSavepoint, Savepoint } from "./transaction";
+import { atomically, inQueryTransaction, NoSavepoint, Savepoint } from "./transaction";
 import type { EngineReach, RunInfo, TableWriter } from "./types";
 
 /** What one table has yet to receive of some items. */
@@ -53,6 +54,7 @@ export class TableStage {
 
   private readonly run: RunInfo;
   private readonly progress: Progress;
+  private readonly commit: TableCommit;
   /** The transaction of `start`. `finish` ends it, unless it has failed already. */
   private started: { parts: Part[]; finish: () => Failure | undefined } | undefined;
   /** Like `started`, for `writeSkipping`. */
@@ -62,11 +64,12 @@ export class TableStage {
   private hasSavepoints = true;
   private readonly reaches = new Map<Outlet, EngineReach>();
 
-  constructor(run: RunInfo, progress: Progress, outlets: Outlet[]) {
+  constructor(run: RunInfo, progress: Progress, outlets: Outlet[], options: CommitOptions) {
     this.run = run;
     this.progress = progress;
     this.outlets = outlets;
     this.connection = (outlets[0]!.writer as TableWriter).connection;
+    this.commit = new TableCommit(progress, this.connection, options);
   }
 
   partsOf(items: Item[]): Part[] {
@@ -79,6 +82,14 @@ export class TableStage {
     return this.outlets.every((outlet) => this.reachOf(outlet) === "none");
   }
 
+  /** Runs work that writes the items one at a time. Mark those that were written afterwards, also if it throws. */
+  singly(items: Item[], work: () => void): void {
+    const parts = this.partsOf(items);
+    if (parts.length === 0) return;
+    this.prepare(parts);
+    this.commit.cover(items, parts, work);
+  }
+
   /** Starts the transaction that the next `writeSkipping` or `write` ends, and returns whether a statement is running in the background. */
   start(items: Item[]): boolean {
     if (!this.outlets.every(({ writer }) => isDeferrable((writer as TableWriter).write)) || !this.canUndo(items)) return false;
@@ -89,7 +100,7 @@ export class TableStage {
     const transaction = new BackgroundTransaction(this.connection);
     const skipping = this.skippingWriteOf(items, parts);
     if (skipping) {
-      this.startedSkipping = this.startSkipping(transaction, skipping);
+      this.startedSkipping = this.startSkipping(transaction, skipping, items, parts);
       return transaction.isRunning;
     }
     const attempt = (part: Part, work: () => void): Failure | undefined => {
@@ -103,7 +114,7 @@ export class TableStage {
     };
     const commit = (): Failure | undefined => {
       try {
-        transaction.commit();
+        this.commitStarted(transaction, items, parts);
         return undefined;
       } catch (error) {
         return failureOf(last, error, true);
@@ -130,9 +141,10 @@ export class TableStage {
     this.prepare(parts);
     let rejected: Rejected | undefined;
     try {
-      atomically(this.run, this.connection, (tx) => {
+      this.atomically((tx) => {
         write.run(tx);
         rejected = write.rejected();
+        return this.accepted(items, rejected, parts);
       });
     } catch (error) {
       this.stopSkipping(error, rejected !== undefined);
@@ -146,19 +158,19 @@ export class TableStage {
     const { started } = this;
     this.started = undefined;
     const parts = started?.parts ?? this.partsOf(items);
-    const failure = started ? started.finish() : this.transact(parts, true);
+    const failure = started ? started.finish() : this.transact(parts, items);
     if (failure === undefined) onCommit(parts);
     return failure && items.length === 1 ? this.noteLeftovers(items[0]!, parts, failure) : failure;
   }
 
   /** Finds the first rejected item of a failed write by bisection, and commits nothing. */
   firstRejected(items: Item[], cause: Failure): [Item, Failure] {
-    let failure = this.transact(this.partsOf(items), false);
+    let failure = this.transact(this.partsOf(items));
     if (failure === undefined) throw new Invalid(cause.reason); // only the commit fails
     let [valid, invalid] = [0, items.length];
     while (invalid - valid > 1) {
       const middle = (valid + invalid) >> 1;
-      const found = this.transact(this.partsOf(items.slice(0, middle)), false);
+      const found = this.transact(this.partsOf(items.slice(0, middle)));
       if (found) [failure, invalid] = [found, middle];
       else valid = middle;
     }
@@ -175,13 +187,46 @@ export class TableStage {
     let rejected = this.writeSkipping(items);
     if (rejected) return rejected;
     try {
-      atomically(this.run, this.connection, (tx) => { rejected = this.writeInHalves(tx, items, failure); });
+      this.atomically((tx) => {
+        rejected = this.writeInHalves(tx, items, failure);
+        return this.accepted(items, rejected);
+      });
       return rejected;
     } catch (error) {
       if (error instanceof NoSavepoint) this.hasSavepoints = false;
       else if (rejected === undefined || (this.outlets.at(-1)!.writer as TableWriter).rejection(error) === undefined) throw error;
       return undefined;
     }
+  }
+
+  /** Runs and commits a transaction. `work` returns what it has written. */
+  private atomically(work: (tx: SqlExecutor) => [Item[], Part[]]): void {
+    this.commit.run(() => {
+      atomically(this.run, this.connection, (tx) => {
+        const written = work(tx);
+        // The query's transaction commits these rows together with its own changes.
+        if (!inQueryTransaction(this.run, this.connection)) this.commit.announce(...written);
+      });
+    });
+  }
+
+  private commitStarted(transaction: BackgroundTransaction, items: Item[], parts: Part[]): void {
+    this.commit.run(() => {
+      try {
+        this.commit.announce(items, parts);
+      } catch (error) {
+        transaction.rollback();
+        throw error;
+      }
+      transaction.commit();
+    });
+  }
+
+  /** Returns what a write has not omitted. `parts` are those of all items. */
+  private accepted(items: Item[], rejected: Rejected, parts?: Part[]): [Item[], Part[]] {
+    if (rejected.size === 0 && parts) return [items, parts];
+    const accepted = items.filter((item) => !rejected.has(item));
+    return [accepted, this.partsOf(accepted)];
   }
 
   /** Bisects a write. If it reorders its rows, its outcome can depend on where it is divided, so that must not change. */
@@ -207,7 +252,7 @@ export class TableStage {
   }
 
   /** Returns the function that ends the transaction. */
-  private startSkipping(transaction: BackgroundTransaction, write: SkippingWrite): () => Rejected | undefined {
+  private startSkipping(transaction: BackgroundTransaction, write: SkippingWrite, items: Item[], parts: Part[]): () => Rejected | undefined {
     const fail = (error: unknown, atCommit: boolean): void => {
       if (!atCommit) transaction.rollback();
       this.stopSkipping(error, atCommit);
@@ -222,7 +267,7 @@ export class TableStage {
       let rejected: Rejected | undefined;
       try {
         rejected = write.rejected();
-        transaction.commit();
+        this.commitStarted(transaction, ...this.accepted(items, rejected, parts));
       } catch (error) {
         fail(error, rejected !== undefined);
         return undefined;
@@ -246,7 +291,8 @@ export class TableStage {
     const outlets = written.map(({ outlet }) => outlet).filter((outlet) => !outlet.keyOf && this.reachOf(outlet) === "likely");
     if (outlets.length === 0) return failure;
     item.leftovers = Object.fromEntries(outlets.map(({ name, identity }) => [name, identity.address]));
-    this.progress.any = true; // the record needs its own entry, because a resend of its message would not ask
+    this.progress.any = true; // the record needs its own entry, which asks before a resend
+    this.commit.noteLeftovers(item, parts);
     const names = outlets.map(({ name }) => name).join(", ");
     return { ...failure, reason: `${failure.reason}; rows of this record may remain in ${names}, because a table without transactions cannot undo them; check that before you resend` };
   }
@@ -264,21 +310,36 @@ export class TableStage {
     this.progress.flush();
   }
 
-  private transact(parts: Part[], commit: boolean): Failure | undefined {
+  /** Reports whether a statement that has thrown may have added rows to a table without transactions. */
+  private mayHaveLeftRows(parts: Part[], error: unknown): boolean {
+    if (!ServiceError.is(error) || ServiceError.is(error, "sql_failed", "invalid_arguments")) return false;
+    try {
+      return parts.some(({ outlet }) => !outlet.keyOf && this.reachOf(outlet) === "likely");
+    } catch {
+      return false; // the database is unavailable, and most tables have transactions
+    }
+  }
+
+  /** Without `items`, it rolls back. */
+  private transact(parts: Part[], items?: Item[]): Failure | undefined {
     if (parts.length === 0) return undefined;
     this.prepare(parts);
-    const rollback = commit ? undefined : new Error("rollback");
+    const rollback = items ? undefined : new Error("rollback");
     let current = parts[0]!;
-    let isWritten = false;
+    let step = "begin" as "begin" | "write" | "commit";
     try {
-      atomically(this.run, this.connection, (tx) => {
+      this.atomically((tx) => {
+        step = "write";
         for (current of parts) current.writer.write(tx, current.results);
         if (rollback) throw rollback;
-        isWritten = true;
+        step = "commit";
+        return [items!, parts];
       });
       return undefined;
     } catch (error) {
-      return rollback && error === rollback ? undefined : failureOf(current, error, isWritten);
+      if (rollback && error === rollback) return undefined;
+      if (items && step === "write" && this.mayHaveLeftRows(parts, error)) this.commit.noteLostStatement(items, parts);
+      return failureOf(current, error, step === "commit");
     }
   }
 }

@@ -1,0 +1,204 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"time"
+
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/odb"
+)
+
+// The states of [intentArgs]; see the SDK's tablecommit.ts.
+const (
+	intentOpen    = "open"
+	intentEnded   = "ended"
+	intentPartial = "partial"
+)
+
+// insertedRows describes a transaction for the operator who must look for its rows.
+type insertedRows struct {
+	Connection string `json:"connection"`
+	Tables     string `json:"tables"`
+	Rows       int    `json:"rows"`
+	FirstLine  int    `json:"firstLine"`
+	LastLine   int    `json:"lastLine"`
+	FirstRow   string `json:"firstRow,omitempty"`
+}
+
+type intentArgs struct {
+	insertedRows
+	State   string          `json:"state"`
+	Marks   []markList      `json:"marks"`
+	Targets json.RawMessage `json:"targets"`
+	Rereads bool            `json:"rereads"`
+}
+
+// commitIntent is a transaction that adds rows to a table, from before its commit until its marks are stored. It is
+// part of the header, so that the write of those marks also ends it.
+type commitIntent struct {
+	insertedRows
+	ID      string    `json:"id"`
+	At      time.Time `json:"at"`
+	Partial bool      `json:"partial,omitempty"` // a table without transactions has rejected it
+
+	// What the run has if the transaction was committed.
+	Targets json.RawMessage `json:"targets"`
+	Marks   marks           `json:"marks"`
+	Parts   int             `json:"parts,omitempty"` // entries with further marks, which are deleted like responses
+
+	isOwn bool // the running attempt has started it
+}
+
+func (p *progress) intentPartID(index int) string {
+	return p.responseID("intent " + p.Intent.ID + " " + strconv.Itoa(index))
+}
+
+// updateIntent replaces or ends the intent. Call it after the marks of the same commit were added. in can be nil.
+func (l *Ledger) updateIntent(a *attempt, in *intentArgs) error {
+	if in == nil {
+		return nil
+	}
+	if in.State == intentEnded {
+		a.endIntent()
+		return nil
+	}
+	all := marks{}
+	for _, list := range in.Marks {
+		ids, err := list.decode()
+		if err != nil {
+			return err
+		}
+		all[list.Scope] = append(all[list.Scope], ids...)
+	}
+	a.Intent = &commitIntent{
+		insertedRows: in.insertedRows, ID: odb.NewID(), At: l.cfg.Now(), Partial: in.State == intentPartial, Targets: in.Targets, Marks: all, isOwn: true,
+	}
+	for ; all.size() > maxChunkBytes; a.Intent.Parts++ {
+		a.newResponses = append(a.newResponses, entryOf(a.intentPartID(a.Intent.Parts), all.cut(maxChunkBytes)))
+		a.HasResponses = true
+	}
+	a.dirty = a.dirty || in.State != intentOpen
+	return nil
+}
+
+func (p *progress) endIntent() {
+	p.dirty = p.dirty || p.Intent != nil && p.stored
+	p.Intent = nil
+}
+
+// precedesCommit reports whether the SDK commits its transaction next. in can be nil.
+func (in *intentArgs) precedesCommit() bool { return in != nil && in.State == intentOpen }
+
+// storeIntent returns an error if the transaction must be rolled back.
+func (l *Ledger) storeIntent(ctx context.Context, a *attempt, in *intentArgs) (err error) {
+	defer func() {
+		if err != nil {
+			a.endIntent()
+		}
+	}()
+	tracker := outcomes.Of(a.call)
+	// This run would read the rows of another one's unconfirmed transaction again.
+	if rereads := in.Rereads || a.remembers && a.Bulk && a.claim == nil; rereads && !a.hasIntended {
+		if err := tracker.RequireDecided(ctx, a.call.Service, in.Connection); err != nil {
+			return err
+		}
+	}
+	a.hasIntended = true
+	tracker.AnnounceEffect(ctx)
+	if !a.continuesAfterCrash() {
+		return nil
+	}
+	// A new message's first delivery does not need the ODB.
+	if err := l.saveRetrying(ctx, a); err != nil && a.stored {
+		return unavailable(err)
+	}
+	return nil
+}
+
+// continuesAfterCrash reports whether another attempt could find the run if this node failed now.
+func (a *attempt) continuesAfterCrash() bool {
+	root := a.call.Root()
+	return a.stored || a.hasStableID() || a.direct && (root.Identity.Repeatable || root.RepeatID != "")
+}
+
+// resumeIntent applies the decision about a transaction that an earlier attempt has not confirmed, and fails the
+// attempt until there is one. It also lists the transaction that this attempt leaves unconfirmed.
+func (l *Ledger) resumeIntent(ctx context.Context, a *attempt, out *begun) error {
+	tracker := outcomes.Of(a.call)
+	a.call.AtEnd(func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		if a.Intent != nil && a.Intent.isOwn {
+			_ = tracker.LeaveUnknown(ctx, a.effect()) // the call has its own error
+		}
+	})
+	if a.Intent == nil {
+		return nil
+	}
+	committed, err := tracker.Happened(ctx, a.effect())
+	if err == nil {
+		err = l.closeIntent(ctx, a, committed)
+	}
+	if err != nil {
+		a.ended = true
+		l.publish(a, integrations.RunFailed, l.visibleError(&ending{Error: new(service.AsError(err).Message)}))
+		return err
+	}
+	out.Resumed, out.Targets = a.hasMarks(), a.Targets
+	return nil
+}
+
+// closeIntent stores the run as if the earlier attempt had learned the result of its commit.
+func (l *Ledger) closeIntent(ctx context.Context, a *attempt, committed bool) error {
+	if committed {
+		all := marks{}
+		all.add(a.Intent.Marks)
+		for i := range a.Intent.Parts {
+			var part marks
+			if _, err := l.read(ctx, progressCursor(a.integration), a.intentPartID(i), &part); err != nil {
+				return unavailable(err)
+			}
+			all.add(part)
+		}
+		a.newMarks.add(all)
+		a.Targets = a.Intent.Targets
+	}
+	a.endIntent()
+	err := l.save(ctx, a.progress)
+	if err == nil {
+		a.earlier, err = l.loadMarks(ctx, a.progress)
+	}
+	if err != nil {
+		return unavailable(err)
+	}
+	return nil
+}
+
+// effect describes the intent as an unknown outcome.
+func (a *attempt) effect() outcomes.Effect {
+	in, input := a.Intent, cmp.Or(a.file, a.origin.CID)
+	rows, first, last := strconv.Itoa(in.Rows), strconv.Itoa(in.FirstLine), strconv.Itoa(in.LastLine)
+	q := outcomes.Question{Kind: "commit", NoResend: in.Partial}
+	q.Unawaited = base.Notice{
+		Text:  "no message was resent; a run that is still in progress writes the rows, and otherwise you must resend or correct its message",
+		Cause: base.NewCause(base.CauseCommitNotAwaited),
+	}
+	q.Warning = base.Notice{
+		Text:  fmt.Sprintf("the commit of lines %s to %s of %s (rows: %s) was not confirmed; check whether %s has them", first, last, input, rows, in.Tables),
+		Cause: base.NewCause(base.CauseCommitUnconfirmed, "rows", rows, "input", input, "first", first, "last", last),
+	}
+	if in.Partial {
+		q.Warning = base.Notice{
+			Text:  fmt.Sprintf("rows of the rejected line %s of %s may remain in %s; delete or complete them", first, input, in.Tables),
+			Cause: base.NewCause(base.CauseRowsRemain, "input", input, "line", first),
+		}
+	}
+	return outcomes.Effect{Key: in.ID, Service: a.call.Service, Connection: in.Connection, Target: in.Tables, Value: in.FirstRow, At: in.At, Question: q}
+}
