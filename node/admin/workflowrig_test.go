@@ -33,7 +33,7 @@ func (noWorkflows) Act(_ context.Context, action, _ string, _ api.WorkflowAction
 // noOutcomes is a ledger without records.
 type noOutcomes struct{ outcomeadmin.Ledger }
 
-func (noOutcomes) ListWithSteps(context.Context, outcomeswire.ListOnceInput, outcomes.Runs, content.Permission) (api.List[api.OnceRecord], error) {
+func (noOutcomes) List(context.Context, outcomeswire.ListOnceInput, content.Permission) (api.List[api.OnceRecord], error) {
 	return api.List[api.OnceRecord]{Items: []api.OnceRecord{}}, nil
 }
 

@@ -106,7 +106,9 @@ func optionsBeside(unknown string, value any, t reflect.Type) []string {
 func optionsOf(t reflect.Type) map[string]reflect.Type {
 	options := map[string]reflect.Type{}
 	for _, f := range reflect.VisibleFields(t) {
-		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); f.IsExported() && !f.Anonymous && name != "-" {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		isHidden := name == "-" || f.Tag.Get("internal") == "true"
+		if f.IsExported() && !f.Anonymous && !isHidden {
 			options[cmp.Or(name, strings.ToLower(f.Name))] = f.Type
 		}
 	}

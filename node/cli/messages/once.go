@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 )
 
@@ -152,7 +152,7 @@ func decisionFlags(cmd *cobra.Command, in *client.OnceDecision) {
 
 func (a *app) decided(verb string, out client.OnceDecided) error {
 	err := a.Show(out, func(o *screen.Screen) {
-		if outcomes.IsStep(out.Key) {
+		if unknownstep.IsKey(out.Key) {
 			o.Line("%s %s", verb, screen.Clean(out.Key))
 			return
 		}

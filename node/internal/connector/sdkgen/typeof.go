@@ -31,7 +31,7 @@ func fieldsOf(t reflect.Type) []field {
 	for f := range t.Fields() {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
-		case name == "-":
+		case name == "-", f.Tag.Get("internal") == "true":
 		case f.Anonymous && name == "":
 			all = append(all, fieldsOf(f.Type)...)
 		case f.IsExported():

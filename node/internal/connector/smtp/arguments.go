@@ -52,6 +52,8 @@ type sendArgs struct {
 	Headers     map[string]string `json:"headers" help:"Further headers, such as In-Reply-To."`
 	MessageID   string            `json:"message_id" help:"By default, an ID is generated that stays the same when the call's message or job is retried."`
 
+	OutcomeKey string `json:"outcome_key" internal:"true"` // see [mailoutcome.Mail]
+
 	to, cc, bcc, replyTo []*mail.Address
 }
 

@@ -58,7 +58,7 @@ func send(ctx context.Context, l *link, c *service.Call, a *sendArgs) (sent, err
 
 func (l *link) describe(a *sendArgs, m *submission) mailoutcome.Mail {
 	return mailoutcome.Mail{
-		Connection: l.host.Name(), MessageID: m.MessageID, Subject: a.Subject, Recipients: slices.Clone(m.pending),
+		Connection: l.host.Name(), Key: a.OutcomeKey, Subject: a.Subject, Recipients: slices.Clone(m.pending),
 		Digest: m.digest,
 	}
 }

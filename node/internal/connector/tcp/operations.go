@@ -98,6 +98,9 @@ type hl7Args struct {
 
 	DeclareCharset bool `json:"declare_charset" help:"Name the character set in MSH-18, if that is empty and the message is not ASCII."`
 
+	OfTarget   bool   `json:"of_target" internal:"true"`   // an integration's target sends it; see [link.sendAlone]
+	OutcomeKey string `json:"outcome_key" internal:"true"` // set if it must not be repeated without an acknowledgement
+
 	message hl7.Message
 }
 
@@ -150,14 +153,14 @@ func sendHL7(ctx context.Context, l *link, call *service.Call, a *hl7Args) (out 
 	}
 	frame, err := wrap(a.message, l.Charset)
 	wanted := ackRequestOf(a.message, l.AckMode)
-	alone := wanted.level(true) == "" && isTarget(call)
+	alone := wanted.level(true) == "" && a.OfTarget
 	if err == nil && !alone && wanted.level(true) == "" && wanted.level(false) != "" {
 		err = errors.New("MSH-15 and MSH-16 request an acknowledgement only after an error, so success cannot be confirmed; use AL or NE, or set tcp.ack_mode=original")
 	}
 	if err != nil {
 		return out, connector.WrongArgs(hl7Op, a.Connection, err)
 	}
-	record, err := l.recordOf(ctx, call, a.message)
+	record, err := l.recordOf(ctx, call, a.OutcomeKey, a.message)
 	if err != nil || record.isDelivered() {
 		return out, err
 	}

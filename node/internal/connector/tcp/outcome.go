@@ -18,16 +18,17 @@ type outcomeRecord struct {
 	outcome service.WriteOutcome
 }
 
-// recordOf returns the record that an integration has requested for its message. It fails while the outcome of an
-// earlier attempt is unknown.
-func (l *link) recordOf(ctx context.Context, c *service.Call, m hl7.Message) (*outcomeRecord, error) {
-	tracker, ok := c.Tracker().(mailoutcome.HL7Tracker)
-	if !ok {
+// receiver is the only recipient in the record of a message. Its digest is stored.
+const receiver = "receiver"
+
+// recordOf returns the record of a message that has a key. It fails while the outcome of an earlier attempt is unknown.
+func (l *link) recordOf(ctx context.Context, c *service.Call, key string, m hl7.Message) (*outcomeRecord, error) {
+	tracker, ok := c.Tracker().(mailoutcome.Tracker)
+	if !ok || key == "" {
 		return nil, nil
 	}
-	record, err := tracker.RecordHL7(ctx, c, l.host.Name(), func() string {
-		return strings.Trim(textAt(m, "MSH-9.1")+"^"+textAt(m, "MSH-9.2"), "^") + " " + textAt(m, "MSH-10")
-	})
+	subject := strings.Trim(textAt(m, "MSH-9.1")+"^"+textAt(m, "MSH-9.2"), "^") + " " + textAt(m, "MSH-10")
+	record, err := tracker.RecordMail(ctx, c, mailoutcome.Mail{Connection: l.host.Name(), Key: key, Subject: subject, Recipients: []string{receiver}, HL7: true})
 	if record == nil {
 		return nil, err
 	}
@@ -35,12 +36,12 @@ func (l *link) recordOf(ctx context.Context, c *service.Call, m hl7.Message) (*o
 }
 
 // isDelivered reports whether the receiver or an operator has confirmed the message in an earlier attempt.
-func (r *outcomeRecord) isDelivered() bool { return r != nil && r.record.Has(mailoutcome.HL7Receiver) }
+func (r *outcomeRecord) isDelivered() bool { return r != nil && r.record.Has(receiver) }
 
 // begin must precede the first byte, which must not be sent after an error.
 func (r *outcomeRecord) begin(ctx context.Context) (err error) {
 	if r != nil {
-		r.end, err = r.record.Begin(ctx, mailoutcome.Transaction{Recipients: []string{mailoutcome.HL7Receiver}, Wait: 2 * r.link.spec.Timeout.Std()})
+		r.end, err = r.record.Begin(ctx, mailoutcome.Transaction{Recipients: []string{receiver}, Wait: 2 * r.link.spec.Timeout.Std()})
 	}
 	return err
 }

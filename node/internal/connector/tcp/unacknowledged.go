@@ -7,16 +7,9 @@ import (
 	"os"
 	"time"
 
-	"signalbox.internal/node/internal/platform/mailoutcome"
 	"signalbox.internal/node/library/hl7"
 	"signalbox.internal/node/service"
 )
-
-// isTarget reports whether the call sends the messages of an integration's HL7 target.
-func isTarget(c *service.Call) bool {
-	tracker, ok := c.Tracker().(mailoutcome.HL7Tracker)
-	return ok && tracker.IsHL7Target(c)
-}
 
 // sendAlone sends a message whose success is not acknowledged on a connection of its own. The receiver
 // shows that it has processed the message by closing that connection, so no later one can overtake it.

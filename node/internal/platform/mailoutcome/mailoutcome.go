@@ -1,4 +1,4 @@
-// Package mailoutcome is the contract between the SMTP connector and the record of who has received a mail.
+// Package mailoutcome is the contract between connectors and the record of who has received a mail or an HL7 message.
 // It stores nothing itself; package outcomes implements it.
 package mailoutcome
 
@@ -14,11 +14,11 @@ import (
 // Mail describes a mail that is about to be sent.
 type Mail struct {
 	Connection string
-	MessageID  string
+	Key        string // of its record, from an integration's target; without one, its content identifies it
 	Subject    string
 	Recipients []string
-	Digest     func() string // of its content; it reads the attachments
-	HL7        bool          // it is an HL7 message; see [HL7Tracker]
+	Digest     func() string // of its content; it reads the attachments, and is not called if there is a key
+	HL7        bool          // it is an HL7 message
 }
 
 // Tracker is the part of a [service.Tracker] that records mails.

@@ -104,7 +104,7 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 		return h.setClock(args)
 	case "integration.begin": // a test stores no progress
 		return []byte(`{"run":"test","time":"2027-03-01T12:00:00Z"}`), nil
-	case "integration.commit", "integration.checkTable", "integration.mirror", "integration.isTruncated", "integration.hasUnknownMail", "integration.recordNextHl7", "integration.startHl7":
+	case "integration.commit", "integration.checkTable", "integration.mirror", "integration.isTruncated", "integration.hasUnknownMail":
 		return []byte("null"), nil
 	}
 	return h.compute(ctx, op, args)

@@ -63,19 +63,3 @@ func hasUnknownMail(ctx context.Context, c *service.Call, args json.RawMessage) 
 	}
 	return found, nil
 }
-
-func recordNextHL7(_ context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in struct {
-		MessageID string `json:"message_id"`
-	}
-	if err := service.DecodeArgs("integration.recordNextHl7", args, &in); err != nil {
-		return nil, err
-	}
-	outcomes.Of(c).ExpectHL7(in.MessageID)
-	return true, nil
-}
-
-func startHL7(_ context.Context, c *service.Call, _ json.RawMessage) (any, error) {
-	outcomes.Of(c).StartHL7Target(c)
-	return true, nil
-}

@@ -23,13 +23,14 @@ func (l *Ledger) commit(ctx context.Context, op string, in api.OnceDecision, o o
 			return err
 		}
 		if earlier.Left > 0 {
-			return odb.Errorf(odb.Conflict, op, in.Key, "an operator has already decided it, and it has run again since; %s", checkAdvice(r))
+			return odb.Errorf(odb.Conflict, op, in.Key, "an operator has already decided it, and it has run again since; %s", CheckAdvice(r))
 		}
 	}
 	return l.change(ctx, append(changes, odb.OnceChange{To: marker})...)
 }
 
-func checkAdvice(r api.OnceRecord) string {
+// CheckAdvice tells an operator how to decide the latest attempt of an operation.
+func CheckAdvice(r api.OnceRecord) string {
 	return fmt.Sprintf("check the remote system for the attempt at %s, then decide that attempt (--version %s)", r.At.UTC().Format(time.RFC3339), r.Version)
 }
 
@@ -47,9 +48,9 @@ func (d Decision) reportUnknown(ctx context.Context, resent []api.Resent) error 
 		case detailsOf(o).Held != "":
 			problems = append(problems, notice(r.Cause, "%s needs a decision: %s", r.Key, r.Warning))
 		case o.Key == d.key:
-			problems = append(problems, notice(base.NewCause(base.CauseUnknownAgain, "at", at), "the outcome of %s is unknown again; %s", r.Key, checkAdvice(r)))
+			problems = append(problems, notice(base.NewCause(base.CauseUnknownAgain, "at", at), "the outcome of %s is unknown again; %s", r.Key, CheckAdvice(r)))
 		default:
-			problems = append(problems, notice(base.NewCause(base.CauseOtherUnknown, "at", at), "the outcome of another operation, %s, is now unknown; %s", r.Key, checkAdvice(r)))
+			problems = append(problems, notice(base.NewCause(base.CauseOtherUnknown, "at", at), "the outcome of another operation, %s, is now unknown; %s", r.Key, CheckAdvice(r)))
 		}
 	}
 	return errors.Join(problems...)

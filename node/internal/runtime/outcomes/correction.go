@@ -3,11 +3,14 @@ package outcomes
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/platform/mailoutcome"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -70,4 +73,24 @@ func (d Decision) resend(ctx context.Context, log Messages, ids []string, accoun
 		return out, fmt.Errorf("message %s was not resent: %w; %s", ids[0], err, advice)
 	}
 	return out, nil
+}
+
+// requireDecidedOriginal fails a correction while an HL7 receiver may have the original, whose record has another key.
+func (t *Tracker) requireDecidedOriginal(ctx context.Context, connection string) error {
+	if !t.isCorrection() {
+		return nil
+	}
+	isOriginal := func(m messageRef) bool { return m.Identity == t.message.Identity || m.CID == t.message.CID }
+	undecided := false
+	_, err := t.ledger.eachUnknown(ctx, func(_ string, _ odb.Once, d *details) {
+		isHL7 := d.Mail != nil && d.Mail.HL7 && d.Connection == connection
+		undecided = undecided || isHL7 && slices.ContainsFunc(d.Messages, isOriginal)
+	})
+	if err != nil {
+		return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "cannot check whether the receiver may have the original message: %v", err)
+	}
+	if undecided {
+		return mailoutcome.UnknownHL7(connection)
+	}
+	return nil
 }

@@ -72,7 +72,18 @@ type mailRecord struct {
 
 // RecordMail implements [mailoutcome.Tracker].
 func (t *Tracker) RecordMail(ctx context.Context, c *service.Call, m mailoutcome.Mail) (mailoutcome.Record, error) {
-	run := t.runOfMail(m.MessageID)
+	var run *MailRun
+	if m.Key != "" {
+		run = t.currentRun()
+	}
+	if m.Key != "" && run == nil {
+		return nil, service.Errorf(http.StatusInternalServerError, service.CodeArguments, "only the target of a running integration can pass an outcome key")
+	}
+	if m.HL7 {
+		if err := t.requireDecidedOriginal(ctx, m.Connection); err != nil {
+			return nil, err
+		}
+	}
 	hasOwnRecord := t.message.Run != "" || t.InOnce()
 	if run == nil && hasOwnRecord {
 		return nil, nil
@@ -105,7 +116,7 @@ func (t *Tracker) takeFailedMail(m mailoutcome.Mail) (r *mailRecord) {
 
 // Fail implements [mailoutcome.Record].
 func (r *mailRecord) Fail() {
-	if r.run != nil { // its Message-ID leads to the same record
+	if r.run != nil { // its key leads to the same record
 		return
 	}
 	t, content := r.tracker, r.mail.Digest()
@@ -157,7 +168,7 @@ func (r *mailRecord) load(ctx context.Context) error {
 // mailKey identifies a service's mail by its content, because a retry may omit the mails that preceded it.
 func (t *Tracker) mailKey(r *mailRecord) string {
 	if r.run != nil {
-		return integrationMailKey(r.mail.MessageID)
+		return integrationMailKey(r.mail.Key)
 	}
 	content := digest(t.message.Identity, strings.Join(t.batch(), " "), r.mail.Digest())
 	equal := 0

@@ -2,22 +2,18 @@ package outcomes
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"signalbox.internal/odb"
 )
 
-// integrationDomain ends the Message-IDs that the SDK derives for the mail targets of integrations.
-const integrationDomain = "@signalbox.invalid"
-
-// MailRun describes the run of an integration, whose mails are identified by their Message-ID.
+// MailRun describes the run of an integration, whose targets pass a key with each mail.
 type MailRun struct {
 	ID      string
 	Started time.Time
 	Resumed bool                  // an earlier attempt has stored the run
 	Record  RejectedRecord        // the input, if a rejected record is resent
-	Prepare func(context.Context) // stores the run, so that a retry has the same Message-IDs
+	Prepare func(context.Context) // stores the run, so that a retry has the same keys
 }
 
 // RejectedRecord identifies a rejected record in the list of messages.
@@ -34,8 +30,6 @@ type trackedMails struct {
 	unknown    map[string]bool        // the keys whose outcome the call has left or found unknown
 	ofServices []string               // keys
 	failed     map[string]*mailRecord // of services, by the digest of their content
-	hl7        string                 // see [Tracker.ExpectHL7]
-	hl7Targets []string               // the services that have started an HL7 target
 	corrected  int                    // counts the mails that a correction has started
 	ownMark    *odb.Once              // set if the call has created the mark of its correction
 }
@@ -51,19 +45,16 @@ func integrationMailKey(messageID string) string { return mailPrefix + digest(me
 // BeginRun declares that the call runs an integration.
 func (t *Tracker) BeginRun(run MailRun) { t.update(func() { t.mails.run = &run }) }
 
-// runOfMail returns nil unless an integration's target sends the mail.
-func (t *Tracker) runOfMail(messageID string) *MailRun {
+// currentRun returns nil unless the call runs an integration.
+func (t *Tracker) currentRun() *MailRun {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if !strings.HasSuffix(messageID, integrationDomain) {
-		return nil
-	}
 	return t.mails.run
 }
 
 // mailMessage returns what a decision about one of the call's mails resends.
 func (t *Tracker) mailMessage() messageRef {
-	if run := t.runOfMail(integrationDomain); run != nil && run.Record.CID != "" {
+	if run := t.currentRun(); run != nil && run.Record.CID != "" {
 		return run.Record.ref()
 	}
 	return t.message
@@ -74,7 +65,7 @@ func (t *Tracker) Mailed(ctx context.Context, messageID string) (bool, error) {
 	if t == nil {
 		return false, nil
 	}
-	o, err := t.readMail(ctx, integrationMailKey(messageID), t.runOfMail(messageID))
+	o, err := t.readMail(ctx, integrationMailKey(messageID), t.currentRun())
 	if err != nil {
 		return false, err
 	}

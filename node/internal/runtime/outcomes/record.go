@@ -36,6 +36,9 @@ const (
 	decidedMark    = "!" // starts the attempt in the holder of a record that an operator has decided
 )
 
+// Digest returns the form in which keys and versions contain a list of texts.
+func Digest(parts ...string) string { return digest(parts...) }
+
 func digest(parts ...string) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", parts))
 	return hex.EncodeToString(sum[:12])

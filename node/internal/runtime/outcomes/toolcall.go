@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/runtime/socketwatch"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -189,8 +190,8 @@ func (c *ToolClaim) Abandon(ctx context.Context) {
 }
 
 // Lose records that the attempt has failed after a possible effect. The call does not run again unless an operator
-// releases it. It counts as running until its abandoned code has ended; see [SocketWatch.NoteAbandoned].
-func (c *ToolClaim) Lose(ctx context.Context, sockets *SocketWatch) {
+// releases it. It counts as running until its abandoned code has ended; see [socketwatch.Watch.NoteAbandoned].
+func (c *ToolClaim) Lose(ctx context.Context, sockets *socketwatch.Watch) {
 	call := c.call
 	c.details.Connection, c.details.Keys = call.AffectedConnection(), businessKeysOf(call)
 	c.details.addMessage(messageRef{

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/platform/admission"
-	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/socketwatch"
 	"signalbox.internal/node/service"
 )
 
@@ -35,7 +35,7 @@ func (m *Runner) call(ctx context.Context, c *service.Call, ticket admission.Tic
 	defer m.confirmed.Delete(c)
 	info, _ := m.cfg.Services.Get(c.Service)
 	happened := c.WatchEffects()
-	ctx, sockets := outcomes.WatchSockets(ctx)
+	ctx, sockets := socketwatch.Start(ctx)
 	if ticket != nil {
 		ctx = ticket.Bind(ctx, c)
 	}

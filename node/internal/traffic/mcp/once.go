@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/socketwatch"
 	"signalbox.internal/node/service"
 )
 
@@ -44,7 +45,7 @@ func (cfg *Config) callOnce(ctx context.Context, t *Tool, call outcomes.ToolCall
 	case claim == nil:
 		return replay(earlier)
 	}
-	watched, sockets := outcomes.WatchSockets(ctx)
+	watched, sockets := socketwatch.Start(ctx)
 	o, effect, certain := cfg.attempt(watched, c, t, sockets)
 	switch {
 	case o.err == nil:
@@ -67,7 +68,7 @@ func (cfg *Config) callOnce(ctx context.Context, t *Tool, call outcomes.ToolCall
 
 // attempt runs a call to its end, even if the client disconnects. It reports whether the call may have had an
 // effect, and whether all of its effects were confirmed.
-func (cfg *Config) attempt(request context.Context, c *service.Call, t *Tool, sockets *outcomes.SocketWatch) (o outcome, effect, certain bool) {
+func (cfg *Config) attempt(request context.Context, c *service.Call, t *Tool, sockets *socketwatch.Watch) (o outcome, effect, certain bool) {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(request))
 	defer cancel(nil)
 	defer context.AfterFunc(request, func() {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/runtime/engine"
-	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/socketwatch"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 )
@@ -65,7 +65,7 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 		}
 		deadline, _ := ctx.Deadline()
 		name, ended := c.Service, make(chan struct{})
-		if watch := outcomes.SocketWatchOf(ctx); watch != nil {
+		if watch := socketwatch.Of(ctx); watch != nil {
 			watch.NoteAbandoned(ended)
 		}
 		go func() { //nolint:contextcheck // it outlives the call, and ends with the worker at the latest

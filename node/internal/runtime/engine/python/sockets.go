@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/socketwatch"
 	"signalbox.internal/node/service"
 )
 
@@ -17,7 +18,7 @@ const (
 
 // watchFlag is not empty for the calls whose worker must report [flagSocket].
 func watchFlag(ctx context.Context, c *service.Call) string {
-	if outcomes.SocketWatchOf(ctx) == nil && !invokedInOnce(c) {
+	if socketwatch.Of(ctx) == nil && !invokedInOnce(c) {
 		return ""
 	}
 	return flagSocket
@@ -32,7 +33,7 @@ func noteSockets(ctx context.Context, c *service.Call, flags string, err error) 
 	if strings.Contains(flags, flagSocket) && invokedInOnce(c) {
 		c.NoteEffect()
 	}
-	watch := outcomes.SocketWatchOf(ctx)
+	watch := socketwatch.Of(ctx)
 	if watch == nil {
 		return
 	}

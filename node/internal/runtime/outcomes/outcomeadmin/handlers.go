@@ -5,16 +5,16 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 )
 
 // Ledger stores the outcomes; see [outcomes.Ledger].
 type Ledger interface {
-	ListWithSteps(ctx context.Context, q outcomeswire.ListOnceInput, runs outcomes.Runs, p content.Permission) (api.List[api.OnceRecord], error)
+	unknownstep.Records
 	Settle(ctx context.Context, in api.OnceDecision) (outcomes.Decision, error)
 	Release(ctx context.Context, in api.OnceDecision) (outcomes.Decision, error)
 }

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	"signalbox.internal/node/wire"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/odb"
@@ -19,7 +20,7 @@ import (
 const maxStepKey = 4096
 
 func (h Handlers) listOnce(c *endpoint.Call, in outcomeswire.ListOnceInput) (api.List[api.OnceRecord], error) {
-	page, err := h.Ledger.ListWithSteps(c.Context(), in, h.Workflows, c.Content())
+	page, err := unknownstep.List(c.Context(), h.Ledger, in, h.Workflows, c.Content())
 	var read []string
 	for _, r := range page.Items {
 		hasContent := r.Kind == "write" || r.Kind == "mail" || r.Kind == "hl7" || r.Value != "" // a tool call has its arguments, and a commit its first row
@@ -33,14 +34,14 @@ func (h Handlers) listOnce(c *endpoint.Call, in outcomeswire.ListOnceInput) (api
 }
 
 func (h Handlers) settleOnce(c *endpoint.Call, in wire.Body[api.OnceDecision]) (api.OnceDecided, error) {
-	if outcomes.IsStep(in.Body.Key) {
+	if unknownstep.IsKey(in.Body.Key) {
 		return h.decideStep(c, api.RunSettle, in.Body)
 	}
 	return h.decideOnce(c, "recorded that it happened", h.Ledger.Settle, in.Body)
 }
 
 func (h Handlers) releaseOnce(c *endpoint.Call, in wire.Body[api.OnceDecision]) (api.OnceDecided, error) {
-	if outcomes.IsStep(in.Body.Key) {
+	if unknownstep.IsKey(in.Body.Key) {
 		return h.decideStep(c, api.RunRetry, in.Body)
 	}
 	return h.decideOnce(c, "recorded that it did not happen", h.Ledger.Release, in.Body)
@@ -85,7 +86,7 @@ func countResent(selected []api.Resent) string {
 func (h Handlers) decideStep(c *endpoint.Call, action string, in api.OnceDecision) (api.OnceDecided, error) {
 	in.Key = textlimit.Runes(in.Key, maxStepKey)
 	c.About("once", c.Env.Mask(in.Key))
-	request, err := outcomes.StepAction(c.Context(), h.Workflows, action, in)
+	request, err := unknownstep.Action(c.Context(), h.Workflows, action, in)
 	if err != nil {
 		return api.OnceDecided{}, err
 	}

@@ -6,7 +6,6 @@ import { bytesOf, type Hl7Completion, withControlID, withSetIDs } from "./hl7out
 import { encodable } from "./hl7patch";
 import { showHl7 } from "./hl7preview";
 import { withIntent } from "./intent";
-import { recordNextHl7, startHl7 } from "./node";
 import { detailsOf, unsendable } from "./refusal";
 import type { Data, Writer } from "./types";
 
@@ -37,13 +36,11 @@ function classify(connection: string, id: string, error: unknown): unknown {
 function send(ctx: Ctx, { connection, onNoAck, setIDs, declareCharset }: Hl7TargetOptions, result: Hl7Message, key: string): void {
   const message = withSetIDs(result.segments[0]?.MSH?.[10] ? result : withControlID(result, key), setIDs);
   const id = `${key}@signalbox.invalid`;
-  if (onNoAck === "wait") recordNextHl7(id);
+  const internal = { of_target: true, ...(onNoAck === "wait" && { outcome_key: id }) };
   try {
-    ctx.conn.tcp(connection).hl7({ message, ...(declareCharset && { declareCharset }) });
+    ctx.conn.tcp(connection).hl7({ message, ...(declareCharset && { declareCharset }), ...internal });
   } catch (error) {
     throw classify(connection, id, error);
-  } finally {
-    if (onNoAck === "wait") recordNextHl7("");
   }
 }
 
@@ -54,8 +51,5 @@ export const toHl7 = (options: Hl7TargetOptions): Writer => withIntent({
     if (!message[encodable]) bytesOf(message);
   },
   show: (message: Data) => showHl7(message, options),
-  start({ ctx }) {
-    startHl7();
-    return (message: Hl7Message, key: string) => { send(ctx, options, message, key); };
-  },
+  start: ({ ctx }) => (message: Hl7Message, key: string) => { send(ctx, options, message, key); },
 }, { kind: "hl7", settings: { connection: options.connection, on_no_ack: options.onNoAck ?? "retry" } });

@@ -73,6 +73,7 @@ type Rejected = readonly { address: string; code: number; message: string }[];
 
 /** Returns the recipients that the server has rejected. The others have the mail. */
 function send(ctx: Ctx, connection: string, envelope: Composed, key: string, file?: Blob): Rejected {
+  const internal = { outcome_key: messageIDOf(key) };
   return mailing(connection, key, () => ctx.conn.mail(connection).send({
     to: recipients(envelope.to),
     cc: recipients(envelope.cc),
@@ -81,6 +82,7 @@ function send(ctx: Ctx, connection: string, envelope: Composed, key: string, fil
     ...(envelope.html !== undefined && { html: envelope.html }),
     attachments: file === undefined ? [] : [{ name: namePart(file.name), blob: file }],
     messageId: messageIDOf(key),
+    ...internal,
   })).rejected;
 }
 

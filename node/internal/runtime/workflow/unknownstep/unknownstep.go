@@ -1,4 +1,5 @@
-package outcomes
+// Package unknownstep presents the steps of parked runs as unknown outcomes, and translates the decisions about them.
+package unknownstep
 
 import (
 	"cmp"
@@ -11,16 +12,17 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/runtime/outcomes"
 	outcomeswire "signalbox.internal/node/wire/outcomes"
 	"signalbox.internal/node/wire/workflows"
 	"signalbox.internal/odb"
 )
 
 // stepPrefix starts the key of a workflow step with an unknown outcome. Its run is the only record.
-const stepPrefix = ReservedPrefix + "step/"
+const stepPrefix = outcomes.ReservedPrefix + "step/"
 
-// IsStep reports whether a key is that of a workflow step.
-func IsStep(key string) bool { return strings.HasPrefix(key, stepPrefix) }
+// IsKey reports whether a key is that of a workflow step.
+func IsKey(key string) bool { return strings.HasPrefix(key, stepPrefix) }
 
 // unknownSteps describes the steps of a parked run that may have happened. Their versions identify the
 // attempt, so a signal or a decision about a parallel step does not change them.
@@ -31,7 +33,7 @@ func unknownSteps(run api.WorkflowRun) (records []api.OnceRecord) {
 		}
 		r := api.OnceRecord{
 			Key:  stepPrefix + url.PathEscape(run.Workflow) + "/" + url.PathEscape(run.ID) + "/" + url.PathEscape(p.Key), // step names can repeat
-			Kind: "step", State: "lost", Version: digest(p.Kind, p.Key, p.CID, strconv.Itoa(p.Attempts), strconv.FormatInt(p.Began.UnixMicro(), 10)),
+			Kind: "step", State: "lost", Version: outcomes.Digest(p.Kind, p.Key, p.CID, strconv.Itoa(p.Attempts), strconv.FormatInt(p.Began.UnixMicro(), 10)),
 			At: cmp.Or(p.Began, run.Updated), Node: p.Node, Service: p.Service, CID: p.CID, Keys: run.Keys, Workflow: run.Workflow, Run: run.ID, Step: p.Label(),
 		}
 		if p.Kind == "undo" {
@@ -42,12 +44,17 @@ func unknownSteps(run api.WorkflowRun) (records []api.OnceRecord) {
 	return records
 }
 
-// ListWithSteps is [Ledger.List], followed by the workflow steps with an unknown outcome if q.Lost is set.
+// Records lists the stored outcomes; [*outcomes.Ledger] implements it.
+type Records interface {
+	List(ctx context.Context, q outcomeswire.ListOnceInput, p content.Permission) (api.List[api.OnceRecord], error)
+}
+
+// List returns the stored records, followed by the workflow steps with an unknown outcome if q.Lost is set.
 // It does not redact what runs returns.
-func (l *Ledger) ListWithSteps(ctx context.Context, q outcomeswire.ListOnceInput, runs Runs, p content.Permission) (out api.List[api.OnceRecord], err error) {
+func List(ctx context.Context, stored Records, q outcomeswire.ListOnceInput, runs outcomes.Runs, p content.Permission) (out api.List[api.OnceRecord], err error) {
 	out.Items = []api.OnceRecord{}
-	if !IsStep(q.After) {
-		out, err = l.List(ctx, q, p)
+	if !IsKey(q.After) {
+		out, err = stored.List(ctx, q, p)
 		q.After = ""
 	}
 	if err != nil || out.Next != "" || !q.Lost {
@@ -75,9 +82,9 @@ func (l *Ledger) ListWithSteps(ctx context.Context, q outcomeswire.ListOnceInput
 	return out, nil
 }
 
-// StepAction translates a decision about a step into the request for [api.RunSettle] or [api.RunRetry].
+// Action translates a decision about a step into the request for [api.RunSettle] or [api.RunRetry].
 // The error is Conflict unless the attempt that the operator has examined still needs a decision.
-func StepAction(ctx context.Context, runs Runs, action string, in api.OnceDecision) (api.WorkflowAction, error) {
+func Action(ctx context.Context, runs outcomes.Runs, action string, in api.OnceDecision) (api.WorkflowAction, error) {
 	fail := func(kind odb.ErrorKind, why string) (api.WorkflowAction, error) {
 		return api.WorkflowAction{}, odb.Errorf(kind, "decide", in.Key, "%s", why)
 	}
@@ -106,7 +113,7 @@ func StepAction(ctx context.Context, runs Runs, action string, in api.OnceDecisi
 	case i < 0:
 		return fail(odb.Conflict, "the step does not wait for a decision; another operator may have settled or released it")
 	case in.Version != steps[i].Version && (in.Version != "" || retried):
-		return fail(odb.Conflict, "it has run again since it was listed or released; "+checkAdvice(steps[i]))
+		return fail(odb.Conflict, "it has run again since it was listed or released; "+outcomes.CheckAdvice(steps[i]))
 	}
 	return api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: run.Workflow, ID: run.ID, Version: run.Version}}, Step: parts[2], Result: in.Result}, nil
 }
