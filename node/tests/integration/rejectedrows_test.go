@@ -3,6 +3,7 @@ package integration_test
 import (
 	"database/sql"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -180,8 +181,10 @@ func guardRemainingRows(s *site, db database) {
 	s.drop("1.xml", `<invoice no="R1" currency="EUR"><line><sku>A</sku><qty>1</qty></line><line><sku>B</sku><qty>9</qty></line></invoice>`)
 	s.equal("cause", s.unknownCommit(1).Cause.Code, "rows_remain")
 	s.exec(db, "ALTER TABLE details DROP CONSTRAINT small")
-	_, err = s.API.Resend(s.t.Context(), client.Resend{IDs: []string{s.deadLetter()}})
-	s.must(err)
+	out, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{s.deadLetter()}})
+	if err != nil || len(out.Items) != 1 || out.Items[0].Status != http.StatusFailedDependency {
+		s.t.Fatalf("an undecided resend returned %+v, %v", out, err)
+	}
 	s.hasRows(db, rows, "A", "R1")
 	s.exec(db, "DELETE FROM heads", "DELETE FROM details")
 	s.decideCommit(s.unknownCommit(1), false, 0)

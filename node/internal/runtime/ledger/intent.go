@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strconv"
+	"sync"
 	"time"
 
 	"signalbox.internal/node/api/base"
@@ -17,9 +18,10 @@ import (
 
 // The states of [intentArgs]; see the SDK's tablecommit.ts.
 const (
-	intentOpen    = "open"
-	intentEnded   = "ended"
-	intentPartial = "partial"
+	intentOpen      = "open"
+	intentEnded     = "ended"
+	intentCommitted = "committed"
+	intentPartial   = "partial"
 )
 
 // insertedRows describes a transaction for the operator who must look for its rows.
@@ -38,6 +40,15 @@ type intentArgs struct {
 	Marks   []markList      `json:"marks"`
 	Targets json.RawMessage `json:"targets"`
 	Rereads bool            `json:"rereads"`
+
+	Background bool `json:"background"`
+}
+
+// intentState is what an attempt knows about its intents. The lock of its progress guards it.
+type intentState struct {
+	hasAnnounced bool // it has stored one before a commit
+	maySaveLater bool // the stored intent covers what the current checkpoint adds
+	saving       sync.WaitGroup
 }
 
 // commitIntent is a transaction that adds rows to a table, from before its commit until its marks are stored. It is
@@ -53,7 +64,7 @@ type commitIntent struct {
 	Marks   marks           `json:"marks"`
 	Parts   int             `json:"parts,omitempty"` // entries with further marks, which are deleted like responses
 
-	isOwn bool // the running attempt has started it
+	own *intentArgs // set if the running attempt has started it
 }
 
 func (p *progress) intentPartID(index int) string {
@@ -65,7 +76,13 @@ func (l *Ledger) updateIntent(a *attempt, in *intentArgs) error {
 	if in == nil {
 		return nil
 	}
-	if in.State == intentEnded {
+	if in.State == intentCommitted && a.Intent != nil {
+		if err := a.addMarks(a.Intent.own.Marks); err != nil {
+			return err
+		}
+		a.intents.maySaveLater = in.Background && a.stored
+	}
+	if in.State == intentCommitted || in.State == intentEnded {
 		a.endIntent()
 		return nil
 	}
@@ -78,7 +95,7 @@ func (l *Ledger) updateIntent(a *attempt, in *intentArgs) error {
 		all[list.Scope] = append(all[list.Scope], ids...)
 	}
 	a.Intent = &commitIntent{
-		insertedRows: in.insertedRows, ID: odb.NewID(), At: l.cfg.Now(), Partial: in.State == intentPartial, Targets: in.Targets, Marks: all, isOwn: true,
+		insertedRows: in.insertedRows, ID: odb.NewID(), At: l.cfg.Now(), Partial: in.State == intentPartial, Targets: in.Targets, Marks: all, own: in,
 	}
 	for ; all.size() > maxChunkBytes; a.Intent.Parts++ {
 		a.newResponses = append(a.newResponses, entryOf(a.intentPartID(a.Intent.Parts), all.cut(maxChunkBytes)))
@@ -93,6 +110,24 @@ func (p *progress) endIntent() {
 	p.Intent = nil
 }
 
+// saveLater stores a confirmed commit while the run maps its next batch, so that a batch waits for only one write to
+// the ODB. It returns false if the caller must store it. After a failure, the next intent includes it.
+func (l *Ledger) saveLater(ctx context.Context, a *attempt) bool {
+	isCovered := a.intents.maySaveLater && len(a.newLetters) == 0
+	a.intents.maySaveLater = false
+	if !isCovered {
+		return false
+	}
+	a.intents.saving.Go(func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		if a.dirty {
+			_ = l.save(ctx, a.progress) // it stays dirty
+		}
+	})
+	return true
+}
+
 // precedesCommit reports whether the SDK commits its transaction next. in can be nil.
 func (in *intentArgs) precedesCommit() bool { return in != nil && in.State == intentOpen }
 
@@ -105,12 +140,12 @@ func (l *Ledger) storeIntent(ctx context.Context, a *attempt, in *intentArgs) (e
 	}()
 	tracker := outcomes.Of(a.call)
 	// This run would read the rows of another one's unconfirmed transaction again.
-	if rereads := in.Rereads || a.remembers && a.Bulk && a.claim == nil; rereads && !a.hasIntended {
+	if rereads := in.Rereads || a.remembers && a.Bulk && a.claim == nil; rereads && !a.intents.hasAnnounced {
 		if err := tracker.RequireDecided(ctx, a.call.Service, in.Connection); err != nil {
 			return err
 		}
 	}
-	a.hasIntended = true
+	a.intents.hasAnnounced = true
 	tracker.AnnounceEffect(ctx)
 	if !a.continuesAfterCrash() {
 		return nil
@@ -133,9 +168,10 @@ func (a *attempt) continuesAfterCrash() bool {
 func (l *Ledger) resumeIntent(ctx context.Context, a *attempt, out *begun) error {
 	tracker := outcomes.Of(a.call)
 	a.call.AtEnd(func() {
+		a.intents.saving.Wait()
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		if a.Intent != nil && a.Intent.isOwn {
+		if a.Intent != nil && a.Intent.own != nil {
 			_ = tracker.LeaveUnknown(ctx, a.effect()) // the call has its own error
 		}
 	})

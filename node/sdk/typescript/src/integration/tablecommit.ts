@@ -8,8 +8,12 @@ import { type Progress, recordScope, resultScope } from "./progress";
 import { detailsOf } from "./refusal";
 import type { Part } from "./tablestage";
 
-/** A transaction that adds rows. If the call ends before it has `ended`, the node lists it as an unknown outcome. */
+/** A transaction that adds rows. If the call ends before it has `ended` or is `committed`, the node lists it as an unknown outcome. */
 export type CommitIntent = { state: "ended" } | {
+  /** The node adds the marks of the intent. With `background`, it stores them while the run continues. */
+  state: "committed";
+  background: boolean;
+} | {
   /** `open` precedes the commit. `partial` means that a table without transactions has rejected a row. */
   state: "open" | "unknown" | "partial";
   connection: string;
@@ -62,10 +66,11 @@ export class TableCommit {
     this.options = options;
   }
 
-  /** Runs a transaction, which must call `announce` last before its commit. The marks must follow in the next commit of the progress. */
-  run(transaction: () => void): void {
+  /** Runs a transaction, which must call `announce` last before its commit. Mark its parts before the next commit of the progress. */
+  run(transaction: () => void, background = false): void {
     try {
       transaction();
+      if (this.current && !this.coversBatch) this.confirm(this.current[1], background);
     } catch (error) {
       if (this.current && mayHaveCommitted(error)) this.leave("unknown", ...this.current);
       throw error;
@@ -105,8 +110,14 @@ export class TableCommit {
   }
 
   private open(items: Item[], parts: Part[]): void {
+    if (this.progress.pending.intent?.state === "committed") this.progress.commit({}); // this one would replace it
     this.isOpen = true;
     this.progress.commit({ intent: this.intentOf("open", items, parts) });
+  }
+
+  private confirm(parts: Part[], background: boolean): void {
+    this.isOpen = false;
+    this.progress.confirmIntent(parts.map(({ outlet }) => outlet.identity), background);
   }
 
   private end(): void {

@@ -219,7 +219,7 @@ export class TableStage {
         throw error;
       }
       transaction.commit();
-    });
+    }, true);
   }
 
   /** Returns what a write has not omitted. `parts` are those of all items. */
