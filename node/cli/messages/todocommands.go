@@ -138,7 +138,7 @@ func outcomeChoices(item todo.TodoItem, withContent bool) (choices []choice) {
 		about = slices.DeleteFunc(about, func(part string) bool { return part == "" })
 		settle := suggest("once settle", r.Key).with("--version", r.Version)
 		happened := choose("if it happened:", settle)
-		if r.Kind != "write" && r.Kind != "mail" && r.Kind != "hl7" {
+		if !slices.Contains([]string{"write", "mail", "hl7", "commit"}, r.Kind) {
 			happened = choose("if it happened, with its result as JSON:", settle.with("--result", "RESULT"))
 		}
 		choices = append(choices, choose(strings.Join(about, ", ")), happened, choose("if not:", suggest("once release", r.Key).with("--version", r.Version)))

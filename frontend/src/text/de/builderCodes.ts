@@ -290,7 +290,6 @@ export const builderCodes = {
   'builder.problem.hl7_whole': 'Eine empfangene Nachricht lässt sich nur einzeln und als Ganzes weiterleiten. Fügen Sie für Gruppen oder Teile davon eine Beispielnachricht ein.',
   'builder.problem.inapplicable': 'Dies gilt nur mit {with}. Entfernen Sie es.',
   'builder.problem.insert_per_run': 'Jeder Lauf fügt alle gelesenen Datensätze hinzu, auch die aus früheren Läufen.',
-  'builder.problem.insert_repeats': 'Fällt ein Knoten oder die Datenbankverbindung während eines Laufs aus, können Zeilen doppelt eingefügt werden. Bevorzugen Sie „Einfügen oder aktualisieren“ mit einem Schlüssel.',
   'builder.problem.interchange': 'Das Beispiel ist {standard}, dessen Segmente sich hier nicht lesen lassen. Die ganze Nachricht ist ein Text. Um ihre Felder zu verwenden, zerlegen Sie sie in einem Service.',
   'builder.problem.key_not_unique': 'Die Tabelle hat keinen eindeutigen Schlüssel auf {name}. Legen Sie ihn in der Datenbank an oder wählen Sie andere Schlüsselspalten.',
   'builder.problem.limit': 'Dies überschreitet die Grenze von {limit}.',

@@ -163,7 +163,6 @@ func TestProblems(t *testing.T) {
 		{field("{to: headers.Authorization, value: {constant: Bearer x}}"), "targets.0.fields.0.value secret"},
 		{to("file: {name: '{a}.csv', format: csv, for: program}, unchanged: true"), "targets.0.file.name field_per_run"},
 		{to("file: {name: a, format: bytes}"), "targets.0.file.format bytes"},
-		{table("mode: insert", "{to: a, value: a}"), "targets.0.sql.mode insert_repeats warning"},
 		{table("mode: upsert, key: b, on_empty: erase", "{to: a, value: a}"), "targets.0.sql.key field_unmapped"},
 		{table("mode: update, key: a, on_empty: retain", "[{to: a, value: a}, {to: b, value: b}, {to: c, needed: true}]"), ""},
 		{table("mode: upsert, key: a", "{to: a, value: a, declared: tsvector}"), "targets.0.fields.0 column_unknown warning"},

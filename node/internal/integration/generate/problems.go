@@ -84,7 +84,6 @@ var messages = map[string]string{
 	"mirror_repeats":     "records that share a row of {name} never count as unchanged, so every run delivers them to all targets; use upsert for this table, or mirror it in a separate integration",
 
 	"field_unknown":   `"{path}" is not among the known fields; check its spelling`,
-	"insert_repeats":  "a plain insert can store rows twice if a node or the database connection fails during a run; use upsert with a key",
 	"insert_per_run":  "every run adds all records that it reads, including those of earlier runs; use upsert with a key",
 	"time_repeats":    "the column {name} stores no UTC offset, so an hour is ambiguous when the clocks in {zone} go back; to distinguish such times, set the target's zone to UTC",
 	"changed_keyless": "without a key, each record is compared with the previous one; if the records describe several things, such as sensors, choose the field that names them",

@@ -42,7 +42,6 @@ func (g *generator) tableWriter(t *target, o object) string {
 	case "mirror":
 		o.set("mirror", g.mirrorOptions(t, key))
 	case "insert":
-		g.warn(at+".mode", "insert_repeats")
 		if s := g.m.Source; (s.Query != nil || s.Request != nil) && g.m.ChangedStep() == nil {
 			g.warn(at+".mode", "insert_per_run")
 		}

@@ -46,6 +46,8 @@ type attempt struct {
 
 	redactedKeys []string
 
+	intents intentState
+
 	open     map[openRecord][]string        // the keys of earlier rejections, oldest first
 	reopened map[string][]*deadletter.Claim // those that it has claimed, by the ID of their record
 
@@ -105,16 +107,14 @@ func (l *Ledger) Operations() map[string]service.Operation {
 		"integration.storeClaims":  memoryOperation(l, storeClaims),
 		"integration.noteRows":     memoryOperation(l, noteRows),
 		"integration.mailed":       mailed, "integration.hasUnknownMail": hasUnknownMail,
-		"integration.responses":     l.responses,
-		"integration.recordNextHl7": recordNextHL7,
-		"integration.startHl7":      startHL7,
-		"integration.reopen":        l.reopen,
-		"integration.awaitTurn":     l.awaitWrite,
-		"integration.sending":       memoryOperation(l, sending),
-		"integration.forgetQueued":  memoryOperation(l, l.forgetQueued),
-		"integration.outdated":      l.outdated,
-		"integration.mirror":        l.mirror,
-		"integration.isTruncated":   l.isTruncated,
+		"integration.responses":    l.responses,
+		"integration.reopen":       l.reopen,
+		"integration.awaitTurn":    l.awaitWrite,
+		"integration.sending":      memoryOperation(l, sending),
+		"integration.forgetQueued": memoryOperation(l, l.forgetQueued),
+		"integration.outdated":     l.outdated,
+		"integration.mirror":       l.mirror,
+		"integration.isTruncated":  l.isTruncated,
 	}
 	maps.Copy(ops, background.Operations())
 	return ops
@@ -193,6 +193,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	l.mu.Unlock()
 	c.AtEnd(outcomes.Protect(ctx, c))
 	c.AtEnd(func() { l.release(ctx, a) })
+	if err := l.resumeIntent(ctx, a, &out); err != nil {
+		return nil, err
+	}
 	err := l.beginWrites(ctx, a, &out) // last, so that a run is listed while it waits
 	return out, err
 }

@@ -31,6 +31,7 @@ type (
 
 		Targets   json.RawMessage   `json:"targets"`
 		Responses map[string]string `json:"responses"`
+		Intent    *intentArgs       `json:"intent"`
 
 		Advanced []rejection    `json:"advanced"`
 		Resolved []string       `json:"resolved"`
@@ -110,6 +111,9 @@ func (l *Ledger) commit(ctx context.Context, c *service.Call, args json.RawMessa
 	if err := a.addMarks(in.Marks); err != nil {
 		return nil, err
 	}
+	if err := l.updateIntent(a, in.Intent); err != nil {
+		return nil, err
+	}
 	if in.Targets != nil {
 		// A delivery can change them without a new mark.
 		a.Targets, a.dirty = in.Targets, a.dirty || len(in.Marks) > 0
@@ -122,6 +126,9 @@ func (l *Ledger) commit(ctx context.Context, c *service.Call, args json.RawMessa
 	l.indexKeys(a, in)
 	if in.End != nil {
 		return nil, l.end(ctx, a, in.End)
+	}
+	if in.Intent.precedesCommit() {
+		return nil, l.storeIntent(ctx, a, in.Intent)
 	}
 	return nil, l.checkpoint(ctx, a, len(in.Rejected) > 0)
 }
@@ -184,7 +191,7 @@ func (l *Ledger) count(a *attempt, in commitArgs) {
 // checkpoint stores the progress, and returns an error if the run must not continue.
 func (l *Ledger) checkpoint(ctx context.Context, a *attempt, hasRejected bool) error {
 	l.publish(a, integrations.RunRunning, "")
-	if a.dirty {
+	if a.dirty && !l.saveLater(ctx, a) {
 		if err := l.saveRetrying(ctx, a); err != nil {
 			return unavailable(err)
 		}

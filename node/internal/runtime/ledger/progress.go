@@ -79,6 +79,8 @@ type header struct {
 
 	Request string `json:"request,omitempty"` // the fingerprint, while it has a [requestEntry]
 
+	Intent *commitIntent `json:"intent,omitempty"`
+
 	HasResponses bool `json:"has_responses,omitempty"` // it or an earlier run of the message has stored any
 
 	TruncationReported bool `json:"truncation_reported,omitempty"` // an attempt has failed with that reason
@@ -111,7 +113,9 @@ type progress struct {
 	newResponses []odb.CursorEntry
 }
 
-func (p *progress) hasUnsavedWork() bool { return len(p.newLetters) > 0 || p.newMarks.size() > 0 }
+func (p *progress) hasUnsavedWork() bool {
+	return len(p.newLetters) > 0 || p.newMarks.size() > 0 || p.Intent != nil
+}
 
 // save stores the rejections, and then the responses, the marks and the header. After an error, it can be called again.
 // The caller holds p.mu.

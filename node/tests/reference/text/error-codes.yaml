@@ -262,6 +262,9 @@
     - code: unknown_operation
       status: [500]
       meaning: The service used a host operation that does not exist or is not available in this context, such as while its package is loading.
+    - code: outcome_unknown
+      status: [424]
+      meaning: An integration's run waits for the decision about [rows that may have been inserted](records.md#unconfirmed-commits).
     - code: removal_unconfirmed
       status: [409]
       meaning: A [mirror](../guides/mirror.md#confirm-a-removal) waits for a decision in To do before it removes rows.

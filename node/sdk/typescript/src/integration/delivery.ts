@@ -87,7 +87,8 @@ export class Delivery {
     const identities = progress.identify(integration.targets, resend?.state.targets);
     for (let i = 0; i < outlets.length; i++) outlets[i]!.identity = identities[i]!;
     for (let i = 1; i < phases.length; i++) this.deferred.push(new Spool());
-    this.tableStages = tableStages.length === 0 ? none : new Map(tableStages.map((stage) => [stage[0]!, new TableStage(run, progress, stage)]));
+    const committing = { input: resend?.input, strict: options.strict, rereads: !resend && (plan.markingIn(run).length > 0 || run.transaction !== undefined) };
+    this.tableStages = tableStages.length === 0 ? none : new Map(tableStages.map((stage) => [stage[0]!, new TableStage(run, progress, stage, committing)]));
     this.marking = resend ? [] : plan.markingIn(run);
     this.files = plan.files.length === 0 ? none : this.startFiles(plan);
     this.tracked = plan.files.length === 0 ? ordered : ordered.filter((outlet) => !(this.files.get(outlet) instanceof SingleFile));
@@ -367,11 +368,13 @@ export class Delivery {
   private writeSingly(items: Item[], stage: TableStage): void {
     const written: Item[] = [];
     try {
-      for (const item of items) {
-        if (this.stopped) return;
-        const failure = stage.write([item], () => { written.push(item); });
-        if (failure !== undefined) this.rejectRows(item, failure);
-      }
+      stage.singly(items, () => {
+        for (const item of items) {
+          if (this.stopped) return;
+          const failure = stage.write([item], () => { written.push(item); });
+          if (failure !== undefined) this.rejectRows(item, failure);
+        }
+      });
     } finally {
       this.markWritten(written, stage, stage.partsOf(written));
     }

@@ -1,5 +1,6 @@
 // The node's record of a run: its progress, its counts and its rejected records.
 import type { Identity } from "./identity";
+import type { CommitIntent } from "./tablecommit";
 import type { Counts, Data } from "./types";
 
 /** Values of business keys, by name. */
@@ -98,6 +99,8 @@ export interface Commit {
   responses?: { [id: string]: string };
   /** Replaces the stored list, atomically with the marks. */
   targets?: Identity[];
+  /** Replaces or ends the stored one, atomically with the marks. */
+  intent?: CommitIntent;
   rejected?: Rejection[];
   /** The rejections of earlier attempts that the input still has. A successful end adds a note to the others. */
   retained?: string[];

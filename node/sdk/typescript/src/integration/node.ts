@@ -78,12 +78,6 @@ export const wasMailed = (messageID: string): boolean => host("integration.maile
 /** Reports whether a mail of this integration on a connection has an unknown outcome. */
 export const hasUnknownMail = (connection: string): boolean => host("integration.hasUnknownMail", { connection }) === true;
 
-/** Makes the node record the outcome of the following HL7 messages under an ID, like that of a mail. An empty ID ends that. */
-export const recordNextHl7 = (messageID: string): void => { host("integration.recordNextHl7", { message_id: messageID }); };
-
-/** Makes the node send each HL7 message of this service on its own connection, unless its success is acknowledged. */
-export const startHl7 = (): void => { host("integration.startHl7", {}); };
-
 /** A preview and a package's test lack these operations, and must not wait. */
 function report(op: string, args: object): boolean {
   try {

@@ -17,7 +17,7 @@ export class Progress {
   /** Whether a target has received anything, in any attempt. */
   any = false;
   /** Is added to the next commit. */
-  pending: Pick<Commit, "advanced" | "resolved" | "written" | "outdated"> = {};
+  pending: Pick<Commit, "intent" | "advanced" | "resolved" | "written" | "outdated"> = {};
 
   /** Provides the counts for `flush`. */
   account: { currentCounts: () => Counts } | undefined;
@@ -27,6 +27,7 @@ export class Progress {
   private newResponses: Commit["responses"];
   private targets: Identity[] = [];
   private targetsChanged = false;
+  private confirmed: Set<Identity> | undefined;
 
   constructor(begun: Begun) {
     this.begun = begun;
@@ -37,6 +38,17 @@ export class Progress {
     this.targets = identifyTargets(targets, this.begun.targets ?? inherited?.map((identity) => ({ ...identity, state: undefined })) ?? []);
     this.targetsChanged = true;
     return this.targets;
+  }
+
+  /** As `identify` has returned them. */
+  get identities(): readonly Identity[] {
+    return this.targets;
+  }
+
+  /** Adds the marks of the stored intent to the next commit. The next `mark` of each target then repeats none. */
+  confirmIntent(targets: Identity[], background: boolean): void {
+    this.pending.intent = { state: "committed", background };
+    this.confirmed = new Set(targets);
   }
 
   /** Reports whether an earlier attempt had this target. */
@@ -67,6 +79,7 @@ export class Progress {
   /** Adds a delivery to the next commit. `input` is the digest of a resent record. */
   mark(target: Identity, records: string[], results: string[], input?: string): void {
     this.use(target, results.length, input);
+    if (this.confirmed?.delete(target)) return;
     if (records.length > 0) this.marks.push({ scope: recordScope(target), ids: records });
     if (results.length > 0) this.marks.push({ scope: resultScope(target), ids: results });
   }
@@ -100,7 +113,9 @@ export class Progress {
 
   /** Stores the new marks and the counts. Call it before each delivery, so that a crash repeats at most one. */
   flush(): void {
-    if (this.marks.length > 0) this.commit({ counts: this.account!.currentCounts() });
+    const { intent } = this.pending;
+    const hasConfirmed = intent?.state === "committed" && !intent.background; // otherwise the batch ends with a commit
+    if (this.marks.length > 0 || hasConfirmed) this.commit({ counts: this.account!.currentCounts() });
   }
 
   commit(rest: Commit): void {
