@@ -127,8 +127,10 @@ var (
 	OAuthLease = lease(Declaration{Name: "lock/oauth/*", Owner: "platform/oauth"})
 	// AccountsLease orders the changes of accounts.
 	AccountsLease = lease(Declaration{Name: "accounts", Owner: "platform/secondfactor"})
-	// ActivityLease orders the writers of [IntegrationActivity], [IntegrationInput] and [IntegrationMirror].
+	// ActivityLease orders the writers of [IntegrationActivity] and [IntegrationInput].
 	ActivityLease = lease(Declaration{Name: "lock/integration/activity", Owner: "runtime/ledger"})
+	// MirrorLease orders the writers of an entry of [IntegrationMirror], by a digest of its integration's name.
+	MirrorLease = lease(Declaration{Name: "lock/integration/removal/*", Owner: "runtime/ledger"})
 	// TurnLease is held by the node that runs an integration which overwrites by key, by a digest of its name.
 	TurnLease = lease(Declaration{Name: "lock/integration/mirror/*", Owner: "runtime/ledger"})
 	// PruneLease lets one node prune [IntegrationProgress] in each period.

@@ -21,7 +21,7 @@ func TestStoredNames(t *testing.T) {
 			"removed-buffers,secret-history,verifications",
 		record.KindLease: "accounts,acme/*,alerts,arrival/*,backups,channel/*,cluster-pause,credentials,cursor-renewal,delivered-messages,floating," +
 			"key_replacement,lock/*,lock/dead-letter/*,lock/integration/*,lock/integration/activity,lock/integration/memory/*," +
-			"lock/integration/mirror/*,lock/integration/prune,lock/integration/request/*," +
+			"lock/integration/mirror/*,lock/integration/prune,lock/integration/removal/*,lock/integration/request/*," +
 			"lock/oauth/*,pinned-settings,pull/*,purges,redis,removed-buffers,rolling restart,scheduler,secret-history,topic/*",
 	} {
 		var got []string

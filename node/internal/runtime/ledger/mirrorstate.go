@@ -113,7 +113,9 @@ type sampleFile struct {
 func (l *Ledger) updateMirror(ctx context.Context, integration string, change func(*mirrorState) error) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	return record.WithLock(ctx, l.activityLock(), func(lock odb.Lease) error {
+	own := l.activityLock()
+	own.Lease = record.MirrorLease.For(digest(integration))
+	return record.WithLock(ctx, own, func(lock odb.Lease) error {
 		var s mirrorState
 		id := digest(integration)
 		if _, err := l.read(ctx, record.IntegrationMirror, id, &s); err != nil {

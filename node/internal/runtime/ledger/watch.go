@@ -53,11 +53,11 @@ func (l *Ledger) storeWatch(ctx context.Context, integration string, start watch
 	}
 	gap := start.lost
 	if !isActive {
-		last, _, err := l.lastWriter(ctx, integration, start.exceptRun)
-		if err != nil {
-			return err
+		unlogged := start.gapLimit
+		if last, _, err := l.lastWriter(ctx, integration, start.exceptRun); err == nil {
+			unlogged = min(unlogged, last.UnixMicro())
 		}
-		gap = max(gap, min(last.UnixMicro(), start.gapLimit))
+		gap = max(gap, unlogged)
 	}
 	now := l.cfg.Now()
 	entries := []odb.CursorEntry{entryOf(watchID, watch{Service: cmp.Or(start.service, earlier.Service), Since: now})}
