@@ -101,12 +101,18 @@ func (q *turnQueue) waiting() []*turn {
 // serve is the work of the lease's holder.
 func (q *turnQueue) serve(ctx context.Context, held *lease.Held) {
 	q.update(func() { q.serving = true })
+	started := time.Now()
 	t, err := q.ledger.openTenure(ctx, q.integration, held)
 	if err == nil {
 		err = q.admit(ctx, t)
 		t.close(ctx)
 	}
-	q.update(func() { q.serving, q.failure, q.yielded = false, err, time.Now() })
+	q.update(func() {
+		q.serving, q.failure = false, err
+		if time.Since(started) >= turnSlice {
+			q.yielded = time.Now()
+		}
+	})
 }
 
 // admit gives the waiting attempts their ages. It returns once the admitted ones have ended, and no more may follow.
