@@ -1,6 +1,8 @@
 package integration_test
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -39,7 +41,7 @@ func TestOutdatedRecords(t *testing.T) {
 	db := s.useDatabase("sqlite")
 	for name, test := range map[string]func(*site, database){
 		"correction": holdCorrection, "order": correctInOrder, "file": holdPartOfFile, "changed": holdChangedRecord,
-		"commands": holdOnCommandLine, "mirror": holdRemovedRecord,
+		"commands": holdOnCommandLine, "mirror": holdRemovedRecord, "moved": holdMovedFile,
 	} {
 		s.sub(name, func(s *site) { test(s, db) })
 	}
@@ -103,6 +105,23 @@ func holdPartOfFile(s *site, db database) {
 	s.exec(db, "UPDATE prices SET price = 5 WHERE sku = 'B'")
 	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, Input: &corrected, OverwriteNewer: true}), "done", 2, false)
 	s.hasRows(db, allPrices, "A,1", "B,5", "C,1")
+}
+
+// A failed file retains its age if it is moved back into the watched folder.
+func holdMovedFile(s *site, db database) {
+	s.deployPrices(db, "moved", "sku}, {path: price}]", "sku}, {path: cost}]", "value: price,", "value: cost,")
+	s.drop("1.csv", "sku,price\nA,1\nB,1\n")
+	s.failed("cost")
+	s.deadLetter()
+	s.drop("2.csv", "sku,cost\nA,2\n")
+	s.done(1, 0, 0)
+	s.deploy("prices", "name: prices\nsource", "name: moved\nsource")
+	s.must(os.Rename(filepath.Join(s.in, "failed", "1.csv"), filepath.Join(s.in, "1.csv")))
+	s.becomes("the error of the file", "true", func() (any, error) {
+		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Channel: s.name, Unresolved: true})
+		return len(page.Items) == 1 && strings.Contains(page.Items[0].Error, "1 record was held back"), err
+	})
+	s.hasRows(db, allPrices, "A,2", "B,1")
 }
 
 func (s *site) awaitHeldGroup() {
