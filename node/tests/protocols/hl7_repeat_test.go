@@ -143,6 +143,10 @@ func TestResendWarnsAfterLostSuccesses(t *testing.T) {
 		if err != nil || len(out.Items) != 1 {
 			t.Fatalf("%s: got %+v, %v", step.name, out, err)
 		}
+		if r := out.Items[0]; (r.Outcome == "skipped") != step.warns || strings.Contains(r.Error, "may have been delivered") != step.warns {
+			t.Errorf("%s: got %+v; want the filter to skip it: %t", step.name, r, step.warns)
+		}
+		out = kittest.Must(n.API.Resend(t.Context(), client.Resend{IDs: []string{out.Items[0].ID}, DryRun: true}))(t)
 		if r := out.Items[0]; r.Outcome != "waiting" || r.MayRepeat != step.warns || strings.Contains(r.Warning, "may have been delivered") != step.warns {
 			t.Errorf("%s: got %+v; want a warning: %t", step.name, r, step.warns)
 		}
