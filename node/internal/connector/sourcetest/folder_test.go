@@ -26,8 +26,9 @@ func TestFolder(t *testing.T) {
 
 func folderDriver(root string) sourcetest.Driver {
 	return sourcetest.Driver{
-		Settings: map[string]string{"file_roots": root}, Order: sourcetest.FIFO, ClaimsUntilRemoved: true,
-		NothingToForget: "the files themselves are the backlog",
+		Settings: map[string]string{"file_roots": root}, Order: sourcetest.FIFO, Single: true,
+		ClaimsUntilRemoved: true, // every node polls with max_in_flight above 1
+		NothingToForget:    "the files themselves are the backlog",
 		NewQueue: func(t *testing.T, env sourcetest.Env) sourcetest.Queue {
 			t.Helper()
 			dir := filepath.Join(root, env.Name)
