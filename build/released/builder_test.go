@@ -28,6 +28,9 @@ func checkChangedRecords(t *testing.T, n *nodetest.Node, p *partner) {
 	t.Helper()
 	deliverFile(t, inboxOf(n, "prices"), "second.csv", "SKU,Price,Exported\nA,1.00,tue\nB,2.50,tue\nC,3.00,tue\nÉ 7,7.00,tue\nD,4.00,tue\n")
 	p.expect(t, "/prices ", `{"price":"2.50","sku":"B"}`, `{"price":"4.00","sku":"D"}`)
+	// Their digests were rewritten, so spaces no longer count.
+	deliverFile(t, inboxOf(n, "prices"), "third.csv", "SKU,Price\nA,1.00 \nC,3.00 \nD,5.00\n")
+	p.expect(t, "/prices ", `{"price":"5.00","sku":"D"}`)
 }
 
 // checkMirror expects sites to write only the changed row, and to remove the absent one.

@@ -183,6 +183,7 @@ func (r restored) showConsequences(o *screen.Screen) {
 	}
 	o.Line("Operations that ctx.once completed after the backup can run again.")
 	o.Line("So can the calls of MCP tools.")
+	o.Line("Keys that integrations remember are unconfirmed; see: signalbox todo")
 	o.Line("Device readings that waited on the old nodes are not in the backup.")
 	o.Line("Any backup schedules are paused until you run: signalbox backup resume NAME")
 	o.Line("Lock fences continue above those of the old cluster; store them as 64-bit integers.")

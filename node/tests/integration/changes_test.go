@@ -92,6 +92,7 @@ func TestChanges(t *testing.T) {
 	s := newSite(t)
 	s.sub("rejections", changesAfterRejections)
 	s.sub("edits", changesAfterEdits)
+	s.sub("undo", changesAfterUndo)
 	s.sub("life cycle", changesThroughLifeCycle)
 }
 

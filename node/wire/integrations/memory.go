@@ -35,7 +35,7 @@ const (
 // MemoryNotice tells how a save affects the remembered keys.
 type MemoryNotice struct {
 	Keys   int    `json:"keys" jsonschema:"the number of remembered keys"`
-	Effect string `json:"effect" jsonschema:"outdated: the change reaches unchanged records only with forget; restarts: every record counts as changed once; deleted: the step was removed"`
+	Effect string `json:"effect" jsonschema:"outdated: the keys become unconfirmed; restarts: every record counts as changed once; deleted: the step was removed"`
 }
 
 // ShowIntegrationMemory is GET /integrations/{name}/memory.

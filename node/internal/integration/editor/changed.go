@@ -1,13 +1,13 @@
 package editor
 
 import (
-	"bytes"
-	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/fingerprint"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/wire/integrations"
 )
 
@@ -83,13 +83,10 @@ func sourcesOfKey(t model.Target) (paths []string) {
 func MemoryEffect(before, after model.Model) string {
 	old, now := before.ChangedStep(), after.ChangedStep()
 	sorted := func(paths []string) []string { return slices.Sorted(slices.Values(paths)) }
-	isNew := func(t model.Target) bool {
-		return !slices.ContainsFunc(before.Targets, func(other model.Target) bool {
-			other.Name = t.Name
-			return sameJSON(t, other)
-		})
+	former := fingerprint.Targets(before)
+	isNew := func(t memory.Target) bool {
+		return !slices.ContainsFunc(former, func(other memory.Target) bool { return other.Digest == t.Digest })
 	}
-	notation := func(s model.Source) []string { return []string{s.Decimal, s.DateFormat, s.Zone} }
 	switch {
 	case now == nil && old == nil:
 		return ""
@@ -97,19 +94,8 @@ func MemoryEffect(before, after model.Model) string {
 		return integrations.MemoryDeleted
 	case old == nil, !slices.Equal(old.Key, now.Key), !slices.Equal(sorted(old.Compare), sorted(now.Compare)):
 		return integrations.MemoryRestarts
-	case slices.ContainsFunc(after.Targets, isNew), !sameJSON(otherSteps(before), otherSteps(after)), !slices.Equal(notation(before.Source), notation(after.Source)):
+	case slices.ContainsFunc(fingerprint.Targets(after), isNew):
 		return integrations.MemoryOutdated
 	}
 	return ""
-}
-
-func otherSteps(m model.Model) []model.Step {
-	return slices.DeleteFunc(slices.Clone(m.Steps), func(s model.Step) bool { return s.Changed != nil })
-}
-
-// sameJSON ignores the difference between empty and absent values.
-func sameJSON(a, b any) bool {
-	x, errA := json.Marshal(a)
-	y, errB := json.Marshal(b)
-	return errA == nil && errB == nil && bytes.Equal(x, y)
 }

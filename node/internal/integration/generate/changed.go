@@ -17,7 +17,7 @@ const minRetention = 24 * time.Hour
 var volatileValue = regexp.MustCompile(`\bmeta\.(time|run|line|file|stem)\b|\bDate\.now\b|\bnew Date\(\)|\bMath\.random\b`)
 
 // changed returns the step that skips unchanged records.
-func (g *generator) changed(at string, step *model.Changed) string {
+func (g *generator) changed(at string, step *model.Changed) deferred {
 	switch {
 	case step != g.m.ChangedStep():
 		g.fail(at, "duplicate", "name", "changed")
@@ -28,12 +28,21 @@ func (g *generator) changed(at string, step *model.Changed) string {
 			g.warn(at+".key", "changed_keyless")
 		}
 		g.warnOfVolatile(at, step)
-		return g.call("changed", g.changedOptions(at, step).String())
+		// The order of the list must not affect the digests.
+		compare := slices.Compact(slices.Sorted(slices.Values(step.Compare)))
+		o := g.changedOptions(at, step, compare)
+		mark := g.markComparedStep()
+		return func() string {
+			if fields := g.comparedFields(mark, step, compare); len(fields) > 0 {
+				o.set("fields", array(fields))
+			}
+			return g.call("changed", o.String())
+		}
 	}
-	return ""
+	return nil
 }
 
-func (g *generator) changedOptions(at string, step *model.Changed) (o object) {
+func (g *generator) changedOptions(at string, step *model.Changed, compare []string) (o object) {
 	s := recordScope()
 	var values []string
 	for i, path := range step.Key {
@@ -43,8 +52,6 @@ func (g *generator) changedOptions(at string, step *model.Changed) (o object) {
 		}
 		values = append(values, code)
 	}
-	// The order of the list must not affect the digests.
-	compare := slices.Compact(slices.Sorted(slices.Values(step.Compare)))
 	for _, path := range compare {
 		value, _ := g.readAll(s, index(at+".compare", slices.Index(step.Compare, path)), path)
 		values = append(values, value.code)

@@ -164,6 +164,7 @@ func (g *generator) resolve(at string, p model.Path) origin {
 	g.noteResponse(at, p)
 	g.noteHeader(p)
 	g.demand.named = append(g.demand.named, g.withinRow(p))
+	g.demand.resolved = append(g.demand.resolved, fieldRead{path: p, inRow: g.withinRow(p)})
 	text := p.String()
 	if g.grouped && p[0] == rowsPath[0] {
 		g.usesRows = true

@@ -82,14 +82,8 @@ func (g *generator) headerType(p model.Path) (o object) {
 	}
 	f := model.Field{Type: typ, Value: &model.Value{Read: field.read}}
 	conversion := columns.Convert(f, columns.Context{Source: g.m.Source, Plain: field.notation&fromSource == 0})
-	var converter, options object
-	for _, option := range conversion.Options {
-		options.set(option.Name, literal(option.Value))
-	}
-	converter.set("name", quote(conversion.Factory))
-	converter.set("options", options.String())
 	o.set("type", quote(typ))
-	o.set("converter", converter.String())
+	o.set("converter", converterSpec(conversion))
 	return o
 }
 

@@ -90,7 +90,7 @@ func (g *generator) read(s scope, at, text string) operand {
 
 // readAll returns the value at a path. If the path passes through a list that is not in scope,
 // it returns an array of all values, and that list.
-func (g *generator) readAll(s scope, at, text string) (operand, model.Path) {
+func (g *generator) readAll(s scope, at, text string) (value operand, list model.Path) {
 	p := g.fieldPath(at, text)
 	switch {
 	case p == nil:
@@ -104,6 +104,9 @@ func (g *generator) readAll(s scope, at, text string) (operand, model.Path) {
 	o := g.resolve(at, p)
 	g.use(s, p, o)
 	g.demand.values = append(g.demand.values, g.withinRow(p))
+	defer func() {
+		g.demand.reads = append(g.demand.reads, fieldRead{path: p, inRow: g.withinRow(p), code: value.code, added: o.added, exact: s.positional})
+	}()
 	value, isHL7 := o.operand, g.m.Source.Format == "hl7" && !o.added
 	value.label = strings.Join(namesOf(g.withinRow(p)), ".")
 	if !o.added || g.lookupOf(g.withinRow(p)) != nil {

@@ -42,7 +42,7 @@ func (g *generator) step(at string, step model.Step) deferred {
 	case step.Group != nil:
 		return g.group(at+".group", *step.Group)
 	case step.Changed != nil:
-		code = g.changed(at+".changed", step.Changed)
+		return g.changed(at+".changed", step.Changed)
 	case step.Filter != nil:
 		test := g.condition(s, at+".filter", *step.Filter)
 		code = g.call("filter", s.arrow(g.shapeCheck(s, "filter"), test))

@@ -252,6 +252,7 @@ func (g *generator) converter(at string, o operand, f model.Field, c columns.Con
 	f.Exact = f.Exact || o.padded && cmp.Or(f.Type, "text") == "text"
 	conversion := columns.Convert(f, c)
 	g.noteNotation(o.fields, conversion)
+	g.noteConversion(o, f, c)
 	var options object
 	for _, option := range conversion.Options {
 		options.set(option.Name, literal(option.Value))
@@ -293,7 +294,7 @@ const expressionTemplate = `(%s): %s => {
 // it would change a template literal with several lines.
 func (g *generator) expression(s scope, at, code string) string {
 	code = strings.TrimSuffix(strings.TrimSpace(textfile.Lines(code)), ";")
-	g.demand.expression = true
+	g.demand.expressions++
 	if !g.limit(at, len(code), maxExpression) {
 		return empty.code
 	}

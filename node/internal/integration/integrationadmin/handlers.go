@@ -73,6 +73,7 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(integrations.ListIntegrationRuns, h.listIntegrationRuns),
 		endpoint.Handle(integrations.ShowIntegrationMemory, h.showIntegrationMemory),
 		endpoint.Handle(integrations.ForgetIntegrationKeys, h.forgetIntegrationKeys),
+		endpoint.Handle(integrations.DecideUnconfirmedKeys, h.decideUnconfirmedKeys),
 		endpoint.Handle(integrations.ListRejectedRecords, h.listRejectedRecords),
 		endpoint.Handle(integrations.ShowIntegrationSample, h.showIntegrationSample),
 		endpoint.Handle(integrations.ListIntegrationRows, h.listIntegrationRows),

@@ -62,6 +62,27 @@ func (h Handlers) forgetIntegrationKeys(c *endpoint.Call, request wire.NameAndBo
 	return out, err
 }
 
+func (h Handlers) decideUnconfirmedKeys(c *endpoint.Call, request wire.NameAndBody[integrations.KeysDecision]) (out integrations.DecidedKeys, err error) {
+	in, _, err := h.deployedIntegration(c, request.Name)
+	if err != nil {
+		return out, err
+	}
+	action := request.Body.Action
+	if action != integrations.KeysRedeliver && action != integrations.KeysAccept {
+		return out, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "action must be redeliver or accept")
+	}
+	out.Keys, err = h.Ledger.Memory().Decide(c.Context(), in.Services[0].Definition, request.Body)
+	switch {
+	case errors.Is(err, memory.ErrNoQuestion):
+		return out, endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s has no unconfirmed keys with this ID; they were decided, or it has changed since; see signalbox todo", in.Name)
+	case errors.Is(err, memory.ErrBusy):
+		return out, endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s is running, so nothing was decided; try again when the run has finished", in.Name)
+	case err == nil:
+		c.Audit("unconfirmed keys decided", "integration", in.Name, "action", action, "keys", out.Keys)
+	}
+	return out, err
+}
+
 func checkForget(in *inventory.Integration, request integrations.ForgetRequest) error {
 	switch fields := keyFields(in); {
 	case request.All == (len(request.Key) > 0):

@@ -10,10 +10,12 @@ import (
 	"sync"
 
 	"signalbox.internal/node/internal/integration/effective"
+	"signalbox.internal/node/internal/integration/fingerprint"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/odb"
 )
 
@@ -37,6 +39,7 @@ type Package struct {
 	runsEditedCode  bool
 	predatesRelease bool   // an earlier release has generated its code
 	rejection       string // why its integration.yaml cannot run
+	targets         []memory.Target
 }
 
 // Sources reads packages; *deploy.Deployer implements it.
@@ -96,6 +99,15 @@ func (c *Cache) IsIntegration(ctx context.Context, snap *odb.Snapshot, sources S
 	return p != nil, nil
 }
 
+// Targets describes the targets of a package for the step changed. It returns nil if the package has no model.
+func (c *Cache) Targets(ctx context.Context, sources Sources, hash string) ([]memory.Target, error) {
+	p, err := c.read(ctx, hash, sources)
+	if p == nil {
+		return nil, err
+	}
+	return p.targets, nil
+}
+
 func addTriggers(snap *odb.Snapshot, byService map[string]*Integration) {
 	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
 		switch in := byService[d.S.Service]; {
@@ -141,6 +153,10 @@ func packageOf(files map[string][]byte) *Package {
 		p.Model, p.Invalid = generate.Parse(files[model.File])
 		p.Edited = len(generate.Edited(texts)) > 0
 		p.runsEditedCode = effective.IsEdited(files)
+		p.targets = fingerprint.Targets(p.Model)
+		if p.runsEditedCode {
+			p.targets = fingerprint.Edited(p.Model, files)
+		}
 		p.predatesRelease = files[generate.IntegrationFile] != nil && !deploy.Source{Files: files}.IsOfThisRelease()
 		if errs := effective.Code(files).Errors; len(errs) > 0 {
 			p.rejection = errs[0].String()

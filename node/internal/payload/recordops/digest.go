@@ -51,9 +51,18 @@ func scalarText(value gjson.Result) string {
 }
 
 // digest returns the digests of `rows`. Each row has the `keys` values of a record's key, and then those that are compared.
-// `fields` names them all, so that values of other fields never match.
+// `fields` names them all, so that values of other fields never match; see [comparedFieldsOf].
 func (s *session) digest(args gjson.Result) (any, error) {
 	fields, keys := args.Get("fields").Str, int(args.Get("keys").Int())
+	compared, err := comparedFieldsOf(fields)
+	if err != nil {
+		return nil, err
+	}
+	prefix := appendText(nil, fields)
+	if compared != nil { // it can be long
+		sum := sha256.Sum256(prefix)
+		prefix = sum[:digestSize]
+	}
 	sorter := newIdentifier(s.blobs)
 	rows, err := sorter.withDigests(args.Get("rows").Raw)
 	if err != nil {
@@ -63,21 +72,28 @@ func (s *session) digest(args gjson.Result) (any, error) {
 	var key, values []byte
 	s.lastKeys = digestedKeys{width: keys}
 	var texts []string
+	var columns []gjson.Result
 	for index, row := range gjson.Parse(rows).ForEach {
-		key, values = key[:0], appendText(values[:0], fields)
-		texts = texts[:0]
-		column := 0
+		key, values = key[:0], append(values[:0], prefix...)
+		texts, columns = texts[:0], columns[:0]
 		for _, value := range row.ForEach {
-			switch {
-			case column < keys:
-				texts = append(texts, scalarText(value))
-				key = appendText(key, strings.TrimSpace(texts[column]))
-			case value.Type == gjson.JSON:
+			if len(texts) == keys {
+				columns = append(columns, value)
+				continue
+			}
+			texts = append(texts, scalarText(value))
+			key = appendText(key, strings.TrimSpace(scalarText(value)))
+		}
+		whole := columns
+		if compared != nil {
+			values, whole = compared.appendColumns(values, columns)
+		}
+		for _, value := range whole {
+			if value.Type == gjson.JSON {
 				values = sorter.canonical.appendValue(append(values, 'j'), value.Raw)
-			default:
+			} else {
 				values = appendText(append(values, 't'), scalarText(value))
 			}
-			column++
 		}
 		if keys > 0 && len(key) == keys { // each value has only its length
 			out.Keyless = append(out.Keyless, int(index.Num))

@@ -5,15 +5,26 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"time"
 
 	"signalbox.internal/node/internal/payload/recordops"
 	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/backoff"
 )
 
 // Memory returns the store of the keys that integrations remember between runs.
 func (l *Ledger) Memory() *memory.Store { return l.memory }
+
+// adoptMemories gives the memories of an earlier release their basis once the upgrade is complete.
+func (l *Ledger) adoptMemories(ctx context.Context) {
+	for backoff.Sleep(ctx, time.Second) {
+		if err := l.memory.Adopt(ctx); err != nil {
+			l.cfg.Log.DebugContext(ctx, "cannot adopt the remembered keys; will retry", "error", err)
+		}
+	}
+}
 
 // latest returns the newest configuration, even while it is partly active.
 func (l *Ledger) latest() *odb.Snapshot {
@@ -58,7 +69,7 @@ func (l *Ledger) beginMemory(ctx context.Context, a *attempt) error {
 	defer a.mu.Unlock()
 	// The ID alone returns when a message is submitted again after its progress has expired.
 	a.memory = l.memory.Begin(definition, fmt.Sprint(a.ID, a.Started.UnixNano()))
-	a.memory.Repeat = a.control.Repeat
+	a.memory.Repeat, a.memory.Version = a.control.Repeat, a.call.Version()
 	a.call.AtEnd(func() { _ = a.memory.Close(ctx) }) // unconfirmed keys count as changed
 	return nil
 }
@@ -67,6 +78,26 @@ type compareArgs struct {
 	Digests     []byte       `json:"digests"`
 	ForgetAfter odb.Duration `json:"forgetAfter"`
 	Postpone    bool         `json:"postpone"` // integration.storeClaims follows
+	Fields      string       `json:"fields"`
+	Former      [][]byte     `json:"former"`   // like Digests, for each of the former fields
+	FormerOf    []int        `json:"formerOf"` // the indexes of the records in each
+}
+
+func (in compareArgs) records() (records []memory.Record) {
+	for key, values := range recordops.Digests(in.Digests) {
+		records = append(records, memory.Record{Key: key, Values: values})
+	}
+	for _, digests := range in.Former {
+		owners := in.FormerOf
+		for _, values := range recordops.Digests(digests) {
+			if len(owners) == 0 || owners[0] < 0 || owners[0] >= len(records) {
+				break
+			}
+			r := &records[owners[0]]
+			r.Former, owners = append(r.Former, values), owners[1:]
+		}
+	}
+	return records
 }
 
 func (l *Ledger) compare(ctx context.Context, a *attempt, in compareArgs) (any, error) {
@@ -78,11 +109,12 @@ func (l *Ledger) compare(ctx context.Context, a *attempt, in compareArgs) (any, 
 		a.memory.ForgetBefore(a.Started.Add(-in.ForgetAfter.Std())) // the same in each attempt of the run
 		a.mu.Unlock()
 	}
-	var records []memory.Record
-	for key, values := range recordops.Digests(in.Digests) {
-		records = append(records, memory.Record{Key: key, Values: values})
-	}
+	records := in.records()
+	a.memory.Fields = in.Fields
 	out, err := a.memory.Compare(ctx, records)
+	if len(out.Former) > 0 {
+		return out, err
+	}
 	if err == nil && len(out.Passed) > 0 && !in.Postpone {
 		err = a.memory.StoreClaims(ctx)
 	}
@@ -109,6 +141,9 @@ type rememberArgs struct {
 
 func remember(ctx context.Context, a *attempt, in rememberArgs) (any, error) {
 	a.memory.Withhold(in.Undelivered, in.Resumed)
+	if resend := a.control.Resend; resend != nil {
+		a.memory.Forced = !resend.SkipOutdated && resend.Outdated.Load() > 0
+	}
 	if in.Confirm {
 		a.memory.Confirm()
 	}

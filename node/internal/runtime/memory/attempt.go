@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"signalbox.internal/node/wire/integrations"
 	"signalbox.internal/odb"
 )
 
@@ -17,19 +18,43 @@ type visit uint16
 const lastVisit = math.MaxUint16 - 1
 
 // Record has the digests of a record's key and of its compared values.
-type Record struct{ Key, Values uint64 }
+type Record struct {
+	Key, Values uint64
+	Former      []uint64 // the digests of its values for [Comparison.FormerFields]
+}
+
+// isFormer reports whether a stored digest is one of the record's former ones.
+func (r Record) isFormer(digest uint64) bool {
+	return slices.ContainsFunc(r.Former, func(former uint64) bool { return former|deliveredBit == digest|deliveredBit })
+}
+
+// matches reports whether a stored digest, delivered or not, is of the record's values.
+func (r Record) matches(digest uint64) bool {
+	return r.Values|deliveredBit == digest|deliveredBit || r.isFormer(digest)
+}
 
 // Comparison is the result of [Attempt.Compare]. Its lists have indexes of records; all others are unchanged.
 type Comparison struct {
 	Passed []int `json:"passed,omitempty"` // their claims are numbered consecutively, from 0 for the attempt's first
 	Again  []int `json:"again,omitempty"`  // the passed ones with the values of their key's previous claim
 	Full   []int `json:"full,omitempty"`   // new keys beyond the limit
+
+	// Unconfirmed are the passed records that are unchanged. The targets in Withheld must not receive them.
+	Unconfirmed []int    `json:"unconfirmed,omitempty"`
+	Withheld    []string `json:"withheld,omitempty"`
+
+	// If Former is set, nothing was compared. Call Compare again, with the [Record.Former] of these records.
+	Former       []int    `json:"former,omitempty"`
+	FormerFields []string `json:"formerFields,omitempty"`
 }
 
 // claim is a record that has passed, and that the targets may or may not have.
 type claim struct {
 	key       uint64
 	continues bool // no other run has claimed the key for other values since this run could have delivered it
+	unchanged bool // it has passed only because its key is due, and has not replaced the entry
+	replaces  bool // another run has delivered other values
+	resumed   bool // an earlier attempt has delivered it, perhaps on another basis
 }
 
 // Attempt is one attempt of a run. It excludes other writers from its first change, or its second batch, until
@@ -37,6 +62,12 @@ type claim struct {
 type Attempt struct {
 	// Repeat makes the first record of each key pass.
 	Repeat bool
+	// Forced leaves the keys unconfirmed whose delivered values the attempt replaces.
+	Forced bool
+	// Version is the hash of the package that runs.
+	Version string
+	// Fields describes what the digests of values cover. It is empty for whole values, as earlier releases compared them.
+	Fields string
 
 	store   *Store
 	service odb.Definition
@@ -44,6 +75,9 @@ type Attempt struct {
 	run     uint32
 
 	retainFrom day
+	deployment *deployment // set by the first comparison
+	rebased    bool
+	asked      bool // the last comparison has asked for former digests
 
 	writer   *writer
 	skipped  visit
@@ -64,6 +98,9 @@ func (s *Store) Begin(service odb.Definition, run string) *Attempt {
 // Compare returns the records that differ from the previous one with their key. It claims each, so that its key counts
 // as changed until [Attempt.Confirm]. Call [Attempt.StoreClaims] before a target receives one.
 func (a *Attempt) Compare(ctx context.Context, records []Record) (out Comparison, err error) {
+	if err := a.describe(ctx); err != nil {
+		return out, err
+	}
 	if a.writer == nil && a.unlocked == nil && !a.Repeat {
 		unchanged, err := a.areUnchanged(ctx, records)
 		if err != nil || unchanged {
@@ -72,23 +109,87 @@ func (a *Attempt) Compare(ctx context.Context, records []Record) (out Comparison
 		}
 	}
 	err = a.change(ctx, func(t *table) {
-		for i, r := range records {
-			e := t.find(r.Key)
-			switch {
-			case e == nil && t.size() >= a.store.cfg.MaxKeys:
-				out.Full = append(out.Full, i)
-			case e != nil && a.known(r.Key, e) == r.Values|deliveredBit:
-				e.visit = max(e.visit, a.skipped)
-			default:
-				if e != nil && e.digest|deliveredBit == r.Values|deliveredBit {
-					out.Again = append(out.Again, i)
-				}
-				a.claim(t, r, e)
-				out.Passed = append(out.Passed, i)
-			}
+		if !a.asked {
+			out.Former = a.withFormerDigests(records)
 		}
-	}, never)
+		a.asked = len(out.Former) > 0
+		if a.asked {
+			out.FormerFields = a.journal.basis.FormerFields
+			return
+		}
+		for i, r := range records {
+			a.compare(t, i, r, &out)
+		}
+	}, func() bool { return len(a.unsaved) >= maxSegment })
+	if len(out.Unconfirmed) > 0 {
+		out.Withheld = a.deployment.names(undecided)
+	}
 	return out, err
+}
+
+// withFormerDigests returns the indexes of the records that may equal an entry in its former fields.
+func (a *Attempt) withFormerDigests(records []Record) (indexes []int) {
+	t := &a.journal.table
+	for i, r := range records {
+		if t.flags.of(r.Key)&formerFields != 0 && !r.matches(t.find(r.Key).digest) {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// compare adds the outcome of the record with the index i to out.
+func (a *Attempt) compare(t *table, i int, r Record, out *Comparison) {
+	e := t.find(r.Key)
+	switch {
+	case e == nil && t.size() >= a.store.cfg.MaxKeys:
+		out.Full = append(out.Full, i)
+	case e != nil && a.isUnchanged(r, e):
+		if e.visit < a.skipped && a.isDue(r.Key) {
+			a.open = append(a.open, claim{key: r.Key, continues: true, unchanged: true})
+			out.Passed, out.Again, out.Unconfirmed = append(out.Passed, i), append(out.Again, i), append(out.Unconfirmed, i)
+		}
+		e.visit = max(e.visit, a.skipped)
+		if e.run != a.run && r.isFormer(e.digest) {
+			a.rewrite(t, r, *e)
+		}
+	default:
+		if e != nil && r.matches(e.digest) {
+			out.Again = append(out.Again, i)
+		}
+		a.claim(t, r, e)
+		out.Passed = append(out.Passed, i)
+	}
+}
+
+func (a *Attempt) isUnchanged(r Record, e *entry) bool {
+	known := a.known(r.Key, e)
+	return known&deliveredBit != 0 && r.matches(known)
+}
+
+func (a *Attempt) isDue(key uint64) bool {
+	return a.journal.table.flags.of(key)&due != 0 && a.deployment.flags()&due != 0
+}
+
+// rewrite replaces the former digest of an unchanged record.
+func (a *Attempt) rewrite(t *table, r Record, e entry) {
+	e.digest = r.Values | deliveredBit
+	before := t.before[r.Key]
+	t.put(r.Key, e, before)
+	a.unsaved.put(r.Key, e, before)
+	t.setFlags(&a.unsaved, r.Key, t.flags.of(r.Key)&^formerFields)
+}
+
+// describe determines the attempt's deployment once.
+func (a *Attempt) describe(ctx context.Context) error {
+	if a.deployment != nil {
+		return nil
+	}
+	d, err := a.store.deploymentOf(ctx, a.Version)
+	if err == nil {
+		a.deployment = &d
+	}
+	return err
 }
 
 func never() bool { return false }
@@ -111,9 +212,9 @@ func (a *Attempt) areUnchanged(ctx context.Context, records []Record) (bool, err
 	if err := j.catchUp(ctx); err != nil {
 		return false, err
 	}
-	return !slices.ContainsFunc(records, func(r Record) bool {
+	return j.basis.describes(*a.deployment) && !slices.ContainsFunc(records, func(r Record) bool {
 		e := j.table.find(r.Key)
-		return e == nil || a.hasExpired(*e) || a.known(r.Key, e) != r.Values|deliveredBit
+		return e == nil || a.hasExpired(*e) || !a.isUnchanged(r, e) || a.isDue(r.Key)
 	}), nil
 }
 
@@ -137,7 +238,8 @@ func (a *Attempt) claim(t *table, r Record, old *entry) {
 	c := claim{key: r.Key}
 	var before uint64
 	if old != nil {
-		c.continues = old.run == a.run || old.digest&^deliveredBit == next.digest
+		c.continues = old.run == a.run || r.matches(old.digest)
+		c.replaces = !c.continues && old.digest&deliveredBit != 0
 		switch old.visit {
 		case a.skipped:
 			before = a.known(r.Key, old)
@@ -165,6 +267,12 @@ func (a *Attempt) change(ctx context.Context, edit func(*table), mustSave func()
 	defer j.mu.Unlock()
 	if a.failure = a.store.load(ctx, j, a.writer); a.failure != nil {
 		return a.failure
+	}
+	if a.deployment != nil && !a.rebased {
+		if a.failure = j.rebase(ctx, a.writer, *a.deployment, a.Fields, a.store.cfg.Now()); a.failure != nil {
+			return a.failure
+		}
+		a.rebased = true
 	}
 	if isFirst {
 		a.forgetExpired(&j.table)
@@ -205,7 +313,9 @@ func (a *Attempt) Withhold(undelivered, resumed []int) {
 		if number < a.settled || number >= a.settled+len(a.open) {
 			continue
 		}
-		if c := a.open[number-a.settled]; i < len(undelivered) || !c.continues {
+		c := &a.open[number-a.settled]
+		c.resumed = i >= len(undelivered)
+		if !c.resumed || !c.continues {
 			a.withheld[c.key] = true
 		}
 	}
@@ -220,13 +330,35 @@ func (a *Attempt) Confirm() {
 	a.journal.mu.Lock()
 	defer a.journal.mu.Unlock()
 	for _, c := range a.open {
-		if e := a.journal.table.find(c.key); e != nil && e.run == a.run && !a.withheld[c.key] {
-			e.digest |= deliveredBit
-			a.unsaved.add(opConfirm, c.key)
+		if !a.withheld[c.key] {
+			a.confirm(&a.journal.table, c)
 		}
 	}
 	a.settled += len(a.open)
 	a.open = nil
+}
+
+func (a *Attempt) confirm(t *table, c claim) {
+	e := t.find(c.key)
+	if e == nil || !c.unchanged && e.run != a.run {
+		return
+	}
+	next := t.flags.of(c.key)
+	switch {
+	case c.resumed:
+	case c.unchanged:
+		next &^= due
+	case c.replaces && a.Forced:
+		a.journal.noteUndecided(integrations.UnconfirmedResent, a.store.cfg.Now())
+		next = a.deployment.flags()
+	default:
+		next = 0
+	}
+	t.setFlags(&a.unsaved, c.key, next)
+	if !c.unchanged {
+		e.digest |= deliveredBit
+		a.unsaved.add(opConfirm, c.key)
+	}
 }
 
 // ForgetAbsent removes the keys that the attempt has not compared, and stores that before it returns.

@@ -31,9 +31,12 @@ const (
 // head is the last entry of a journal. Every write replaces it.
 type head struct {
 	owner
+	basis
 	First string `json:"first"` // the keys of the oldest and the newest segment
 	Last  string `json:"last"`
 	Keys  int    `json:"keys"`
+
+	Undecided int `json:"undecided,omitempty"` // the keys with that flag
 }
 
 // segment describes a stored entry, which has the key of its predecessor and then operations.
@@ -51,6 +54,7 @@ type journal struct {
 
 	mu       sync.Mutex
 	table    table
+	basis    basis
 	segments []segment
 	weight   int   // the cost of reading all segments, in bytes
 	visit    visit // of the latest writer
@@ -63,7 +67,7 @@ func (j *journal) last() string {
 	return j.segments[len(j.segments)-1].key
 }
 
-func (j *journal) reset() { j.table, j.segments, j.weight = table{}, nil, 0 }
+func (j *journal) reset() { j.table, j.basis, j.segments, j.weight = table{}, basis{}, nil, 0 }
 
 func (j *journal) addSegment(key string, size int) {
 	j.segments = append(j.segments, segment{key, size})
@@ -92,6 +96,7 @@ func (j *journal) catchUp(ctx context.Context) (err error) {
 
 // readTail returns errDiverged if the stored journal does not continue this copy.
 func (j *journal) readTail(ctx context.Context) error {
+	start := j.last()
 	for {
 		page, err := j.readPage(ctx)
 		switch {
@@ -104,7 +109,7 @@ func (j *journal) readTail(ctx context.Context) error {
 		}
 		for _, e := range page {
 			if e.Key == headKey {
-				return j.checkHead(e.Value)
+				return j.checkHead(e.Value, start)
 			}
 			if err := j.applySegment(e); err != nil {
 				return err
@@ -119,13 +124,17 @@ func (j *journal) readPage(ctx context.Context) ([]odb.CursorEntry, error) {
 	return j.cursor.Page(ctx, j.cursors, j.last(), pageSize)
 }
 
-func (j *journal) checkHead(value []byte) error {
+// checkHead ends a read that started after the segment start. Without new segments, the copy's basis is the newer one.
+func (j *journal) checkHead(value []byte, start string) error {
 	var h head
 	if json.Unmarshal(value, &h) != nil {
 		return errDamaged
 	}
 	if h.Last != j.last() {
 		return errDiverged
+	}
+	if h.Last != start {
+		j.basis = h.basis
 	}
 	j.dropBefore(h.First)
 	return nil
@@ -166,7 +175,10 @@ func (j *journal) append(ctx context.Context, w *writer, o operations) error {
 func (j *journal) write(ctx context.Context, w *writer, entries ...odb.CursorEntry) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
-	value, err := json.Marshal(head{owner: w.owner, First: j.segments[0].key, Last: j.last(), Keys: j.table.size()})
+	value, err := json.Marshal(head{
+		owner: w.owner, basis: j.basis, First: j.segments[0].key, Last: j.last(),
+		Keys: j.table.size(), Undecided: j.table.flags.count(undecided),
+	})
 	if err == nil {
 		err = j.cursor.Write(ctx, j.cursors, w.fence, append(entries, odb.CursorEntry{Key: headKey, Value: value})...)
 	}
@@ -180,13 +192,16 @@ func (j *journal) write(ctx context.Context, w *writer, entries ...odb.CursorEnt
 func (j *journal) appendTable(ctx context.Context, w *writer) error {
 	var o operations
 	for key, e := range j.table.entries.All() {
-		if len(o)+putSize > maxSegment {
+		if len(o)+putSize+keyOpSize > maxSegment {
 			if err := j.append(ctx, w, o); err != nil {
 				return err
 			}
 			o = o[:0]
 		}
 		o.put(key, *e, j.table.before[key])
+		if f := j.table.flags.of(key); f != 0 {
+			o.add(opFlags+byte(f), key)
+		}
 	}
 	for row, writer := range j.table.writers.All() {
 		o.putRow(row, *writer)

@@ -90,7 +90,7 @@ func spread(n int) uint64 { return uint64(n+1) * 0x9e3779b97f4a7c15 }
 // records returns a record for each pair of a key and a value.
 func records(pairs ...int) (all []Record) {
 	for pair := range slices.Chunk(pairs, 2) {
-		all = append(all, Record{spread(pair[0]), spread(pair[1])})
+		all = append(all, Record{Key: spread(pair[0]), Values: spread(pair[1])})
 	}
 	return all
 }

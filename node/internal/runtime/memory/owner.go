@@ -41,6 +41,10 @@ func (o owner) areGone(snap *odb.Snapshot, ids ...string) bool {
 	return snap.Revision() >= o.Revision
 }
 
+func (o owner) sharesTrigger(other owner) bool {
+	return slices.ContainsFunc(o.Triggers, func(id string) bool { return slices.Contains(other.Triggers, id) })
+}
+
 // readHead returns the zero value if the journal is empty.
 func (s *Store) readHead(ctx context.Context, id string) (h head, err error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
@@ -68,7 +72,7 @@ func (s *Store) predecessor(ctx context.Context, o owner) (head, error) {
 		if err != nil {
 			continue // another integration's damage must not stop this one
 		}
-		if h.areGone(snap, id) && slices.ContainsFunc(h.Triggers, func(id string) bool { return slices.Contains(o.Triggers, id) }) {
+		if h.areGone(snap, id) && h.sharesTrigger(o) {
 			return h, nil
 		}
 	}
@@ -88,7 +92,7 @@ func (s *Store) load(ctx context.Context, j *journal, w *writer) error {
 	if err := former.catchUp(ctx); err != nil {
 		return err
 	}
-	j.table = former.table
+	j.table, j.basis = former.table, former.basis
 	if err := j.appendTable(ctx, w); err != nil {
 		return err
 	}

@@ -31,12 +31,19 @@ type Config struct {
 	Snapshot func() *odb.Snapshot // the latest configuration that the node knows
 	Now      func() time.Time
 	MaxKeys  int // default: [MaxKeys]
+
+	// Targets describes the targets in a version of a package, or returns nil. If it is nil, no key becomes unconfirmed.
+	Targets func(ctx context.Context, hash string) ([]Target, error)
+	// RestoredAt returns when the ODB last returned to an earlier state, or the zero time. Targets requires it.
+	RestoredAt func(context.Context) (time.Time, error)
 }
 
 // Store has the memories of all integrations, each identified by the definition of its service. It is safe for
 // concurrent use.
 type Store struct {
-	cfg Config
+	cfg     Config
+	restore restoreCache
+	adopted bool // see [Store.Adopt]
 
 	mu       sync.Mutex
 	journals map[string]*journal // by the ID of the service

@@ -26,6 +26,7 @@ type table struct {
 	before map[uint64]uint64
 	// writers has the key that has written each row; see [Attempt.NoteRows]. They do not count as keys.
 	writers digestmap.Map[uint64]
+	flags   flagTable
 }
 
 func (t *table) size() int { return t.entries.Len() }
@@ -50,6 +51,7 @@ func (t *table) put(key uint64, e entry, before uint64) {
 func (t *table) remove(key uint64) {
 	t.entries.Delete(key)
 	t.writers.Delete(key)
+	t.flags.set(key, 0)
 	delete(t.before, key)
 }
 
@@ -64,6 +66,8 @@ const (
 	opPut     = 'p'
 	opConfirm = 'c'
 	opForget  = 'f'
+	opFlags   = '0' // plus all the flags of the key
+	opFlagAll = 'a' // the added flags take the place of the key
 
 	keyOpSize = 1 + 8
 	putSize   = keyOpSize + 8 + 4 + 8 + 2
@@ -127,8 +131,16 @@ func (t *table) apply(o operations) error {
 			}
 		case opForget:
 			t.remove(key)
+		case opFlagAll:
+			t.flagAll(flags(o[keyOpSize-1]) & allFlags)
 		default:
-			return errDamaged
+			next := flags(o[0] - opFlags)
+			if next > allFlags {
+				return errDamaged
+			}
+			if t.find(key) != nil {
+				t.flags.set(key, next)
+			}
 		}
 	}
 	return nil

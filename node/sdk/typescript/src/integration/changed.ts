@@ -5,7 +5,7 @@ import { currentRecords, type Item, problemOf } from "./item";
 import type { Mirroring } from "./mirror";
 import { memory } from "./node";
 import { mayMark } from "./order";
-import type { ChangedOptions, ChangedStep, Data, Integration, Meta, RunInfo } from "./types";
+import type { ChangedOptions, ChangedStep, Data, Integration, Meta, RunInfo, Target } from "./types";
 
 /** The result of records.digest. */
 export interface Digested {
@@ -22,6 +22,52 @@ export interface Compared {
   again?: number[];
   /** New keys beyond the limit. */
   full?: number[];
+  /** The passed ones that are unchanged. The targets in `withheld` must not receive them. */
+  unconfirmed?: number[];
+  withheld?: string[];
+  /** If set, nothing was compared. The keys of these records have digests of other fields, which are one of `formerFields`. */
+  former?: number[];
+  formerFields?: string[];
+}
+
+/** The arguments of integration.compare. */
+export interface CompareArgs {
+  digests: string;
+  /** The argument of records.digest, or "" if it has no compared fields. */
+  fields: string;
+  forgetAfter: string | undefined;
+  /** integration.storeClaims follows. */
+  postpone: boolean;
+  /** After `Compared.former`: those indexes, and their digests for each of the former fields. */
+  formerOf?: number[];
+  former?: string[];
+}
+
+/** A field whose values the node normalizes before it compares them. */
+export interface ComparedField {
+  /** Within the record, or within the value of a field that `compare` lists. 0 stands for every element of a list. */
+  path?: readonly (string | 0)[];
+  /** Instead of `path`, a segment or field of an HL7 message, as PID or PID.5, and whether its position counts. */
+  segment?: string;
+  ordered?: boolean;
+  /** Its text is not trimmed. */
+  exact?: boolean;
+  /** Gives the plain notation of its type. */
+  converter?: { name: string; options: object };
+  /** The fields of the record that decide whether an empty value is absent, null or empty text. */
+  ifEmpty?: readonly ComparedField[];
+}
+
+/** Reports whether the rows for records.digest end with the record, in addition to the listed values. */
+const needsRecord = (listed: readonly string[] = [], fields: readonly ComparedField[] = []): boolean => listed.length > 0 && fields.some(({ ifEmpty }) => ifEmpty);
+
+/** The argument `fields` of records.digest, which each message would otherwise encode. */
+const descriptions = new WeakMap<ChangedOptions, string>();
+
+function describe(options: ChangedOptions): string {
+  const { key, compare = [], fields } = options;
+  if (!descriptions.has(options)) descriptions.set(options, JSON.stringify(fields ? [key, compare, fields] : [key, compare]));
+  return descriptions.get(options)!;
 }
 
 /** The arguments of integration.remember. */
@@ -76,6 +122,11 @@ export class Comparison {
   /** The items that have passed, and are not settled. */
   private open: Item[] = [];
   private anyPassedAgain = false;
+  private readonly addsRecord: boolean;
+  private readonly targets: readonly Target[];
+  /** The items of the last batch that have passed although they are unchanged, and the targets that must not get them. */
+  private unconfirmed: Item[] = [];
+  private withheld: string[] = [];
 
   private constructor(run: RunInfo, integration: Integration, metaOf: Comparison["metaOf"]) {
     const { steps = [], targets } = integration;
@@ -84,7 +135,9 @@ export class Comparison {
     this.index = steps.findIndex(isChanged);
     if (this.index !== steps.findLastIndex(isChanged)) throw new Invalid("an integration can have only one changed step");
     this.options = (steps[this.index] as ChangedStep).comparison;
-    this.fields = JSON.stringify([this.options.key, this.options.compare ?? []]);
+    this.fields = describe(this.options);
+    this.addsRecord = needsRecord(this.options.compare, this.options.fields);
+    this.targets = targets;
     this.precedesGroup = steps.slice(this.index).some((step) => "groupBy" in step);
     this.confirmsAtEnd = this.precedesGroup || run.transaction !== undefined || targets.some(({ writer }) => writer.kind === "run");
     this.marksRows = targets.some((target) => mayMark(integration, target, run));
@@ -104,7 +157,7 @@ export class Comparison {
     for (const i of digested.keyless ?? []) this.reject(valid[i]!, new Invalid(keyless));
     const keyed = digested.keyless ? valid.filter((item) => !item.problem) : valid;
     const keyedRows = digested.keyless ? rows.filter((_, i) => !valid[i]!.problem) : rows;
-    const compared = this.run.remembers ? memory.compare(digested.digests, this.options.forgetAfter, this.postponesClaims) : this.compareWithinSample(digested.digests);
+    const compared = this.run.remembers ? this.compare(digested.digests, keyed, keyedRows) : this.compareWithinSample(digested.digests);
     for (const i of compared.full ?? []) this.reject(keyed[i]!, new Invalid(full));
     const others = (compared.passed ?? []).concat(compared.full ?? []);
     if (keyed.length > Math.max(others.length, 1)) this.onSkipped?.(others);
@@ -116,8 +169,18 @@ export class Comparison {
       item.claims = [this.claims++];
     }
     for (const i of compared.again ?? []) this.repeatedClaims.add(keyed[i]!.claims![0]!);
+    this.withheld = compared.withheld ?? [];
+    this.unconfirmed = this.withheld.length > 0 ? compared.unconfirmed!.map((i) => keyed[i]!) : [];
     if (!this.confirmsAtEnd) this.open = this.open.concat(passed);
     return passed;
+  }
+
+  /** Removes the results of the unchanged items for the targets that must not repeat them. Call it after the mapping. */
+  withhold(): void {
+    for (const item of this.unconfirmed.splice(0)) {
+      const results = item.results?.map((own, i) => (this.withheld.includes(this.targets[i]!.name) ? [] : own));
+      item.results = results?.some((own) => own.length > 0) ? results : undefined;
+    }
   }
 
   storeClaims(): void {
@@ -173,6 +236,26 @@ export class Comparison {
     if (this.run.remembers) memory.remember({ undelivered: [], resumed: [], confirm: true, end: true, mirrored });
   }
 
+  private compare(digests: string, items: Item[], rows: Data[]): Compared {
+    const args: CompareArgs = { digests, fields: this.options.fields ? this.fields : "", forgetAfter: this.options.forgetAfter, postpone: this.postponesClaims };
+    const compared = memory.compare(args);
+    const { former: formerOf, formerFields = [] } = compared;
+    if (!formerOf) return compared;
+    const { key, compare = [] } = this.options;
+    const names = JSON.stringify([key, compare]);
+    // The rows have no values for another key or another list.
+    const applicable = formerFields.map((fields) => fields || names).filter((fields) => fields.startsWith(names.slice(0, -1)));
+    const own = formerOf.map((i): Data[] => (this.addsRecord ? rows[i].slice(0, -1) : rows[i]));
+    const digestsOf = (fields: string): string => {
+      const withRecords = needsRecord(compare, JSON.parse(fields)[2]) ? own.map((row, i) => row.concat([items[formerOf[i]!]!.record])) : own;
+      return this.run.records.digest(fields, key.length, withRecords).digests;
+    };
+    const former = applicable.map(digestsOf);
+    // The node retains the keys of the last digests for `onSkipped`.
+    if (own.length < rows.length) this.run.records.digest(names, key.length, rows.map((row) => row.slice(0, key.length)));
+    return memory.compare({ ...args, formerOf, former });
+  }
+
   /** It is one loop, because each call per record is measurable in QuickJS. */
   private read(items: Item[]): { valid: Item[]; rows: Data[] } {
     const { read } = this.options;
@@ -180,6 +263,7 @@ export class Comparison {
     const hasMirrors = this.mirrors.length > 0;
     const marksUnchanged = hasMirrors || this.precedesGroup;
     const { meta } = this.run;
+    const { addsRecord } = this;
     const evaluated = evaluate(read, currentRecords(items)) ?? [];
     const valid: Item[] = [];
     const rows: Data[] = [];
@@ -189,6 +273,7 @@ export class Comparison {
       try {
         rows[count] = evaluated[i] ?? read(item.record, usesMeta ? this.metaOf(item) : meta);
         if (hasMirrors) this.addMirrorKeys(item, rows[count]);
+        if (addsRecord) rows[count].push(this.mayHaveEmpty(rows[count]) ? item.record : null);
         if (marksUnchanged) item.unchanged = true;
         valid[count++] = item;
       } catch (error) {
@@ -196,6 +281,15 @@ export class Comparison {
       }
     }
     return { valid, rows };
+  }
+
+  private mayHaveEmpty(row: unknown[]): boolean {
+    const { key, compare } = this.options;
+    for (let i = key.length, end = i + compare!.length; i < end; i++) {
+      const value = row[i];
+      if (typeof value === "string" ? value.trim() === "" : typeof value === "object" || value === undefined) return true;
+    }
+    return false;
   }
 
   /** Adds the names of the key's fields to an error of `read`, which requires a single value only of those. */

@@ -20,6 +20,6 @@ runs:
       mirrored: [[1, 1], [2, 1], [3, 1], [4, 1]]
   - integration: edited.yaml
     input: "sku,qty\n1,1\n2,1\n3,1\n4,1\n"
-    counts: {skipped: 4, removed: 1}
+    counts: {written: 3, skipped: 1, removed: 1}
     rows:
       mirrored: [[1, 1], [3, 1], [4, 1]]

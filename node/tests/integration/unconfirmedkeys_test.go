@@ -1,0 +1,70 @@
+package integration_test
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/todo"
+)
+
+// unconfirmedKeys expects the integration's question, as in "2 changed", and returns its ID.
+func (s *site) unconfirmedKeys(want string) (id string) {
+	s.t.Helper()
+	got := ""
+	for _, item := range kittest.Must(client.Call(s.t.Context(), s.API, todo.ListTodo, wire.None{}))(s.t).Items {
+		if item.Kind == todo.KindUnconfirmedKeys && item.Subject == s.name {
+			got, id = fmt.Sprint(item.Count, " ", item.Unconfirmed.Reason), item.Unconfirmed.ID
+		}
+	}
+	s.equal("unconfirmed keys", got, want)
+	return id
+}
+
+func (s *site) decideKeys(id, action string) error {
+	in := wire.NameAndBody[integrations.KeysDecision]{Name: s.name, Body: integrations.KeysDecision{ID: id, Action: action}}
+	_, err := client.Call(s.t.Context(), s.API, integrations.DecideUnconfirmedKeys, in)
+	return err
+}
+
+func changesAfterUndo(s *site) {
+	partner := s.deployChanges("changes-undone")
+	s.passes(partner, "A=1 B=2", "A=1 B=2")
+	s.saveEdited(false, func(m *model.Model) { m.Targets[0].Fields[1].Value = &model.Value{Constant: "9"} })
+	id := s.unconfirmedKeys("2 changed")
+	s.equal("an unknown action fails", s.decideKeys(id, "later") != nil, true)
+	s.must(s.decideKeys(id, integrations.KeysAccept))
+	s.equal("a second decision fails", s.decideKeys(id, integrations.KeysRedeliver) != nil, true)
+	s.passes(partner, "A=1 B=3", "B=9")
+
+	s.saveEdited(false, func(m *model.Model) { m.Targets[0].Fields[1].Value = &model.Value{From: "qty"} })
+	s.passes(partner, "A=1 B=3 C=4", "C=4")
+	s.must(s.decideKeys(s.unconfirmedKeys("2 changed"), integrations.KeysRedeliver))
+	s.passes(partner, "A=1 B=3 C=4", "A=1 B=3")
+	s.unconfirmedKeys("")
+}
+
+func TestChangesAfterRestore(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	partner := s.deployChanges("changes-restored", stockFrom("channel: {path: /restored, method: POST}")...)
+	send := func(to *site, qty int) string {
+		if got := to.Do(http.MethodPost, "/restored", fmt.Sprintf(`{"sku":"A","qty":%d}`, qty), "Content-Type", "application/json"); got.Status != http.StatusOK {
+			s.t.Fatalf("got %d %s", got.Status, got.Body)
+		}
+		return partner.take()
+	}
+	s.equal("accepted", send(s, 10), "A=10")
+	restored, _ := s.restoredCopy(recovery.RestoreConfig{})
+	restored.name = s.name
+	s.equal("after the backup", send(s, 8), "A=8")
+	s.equal("before the decision", send(restored, 10), "")
+	s.must(restored.decideKeys(restored.unconfirmedKeys("1 restored"), integrations.KeysRedeliver))
+	s.equal("after the decision", send(restored, 10), "A=10")
+}
