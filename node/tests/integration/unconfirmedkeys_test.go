@@ -3,9 +3,11 @@ package integration_test
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/cli"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/tests/kittest"
@@ -67,4 +69,32 @@ func TestChangesAfterRestore(t *testing.T) {
 	s.equal("before the decision", send(restored, 10), "")
 	s.must(restored.decideKeys(restored.unconfirmedKeys("1 restored"), integrations.KeysRedeliver))
 	s.equal("after the decision", send(restored, 10), "A=10")
+}
+
+// The commands are those that todo prints.
+func TestChangesAfterForcedResend(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	run := func(args ...string) string {
+		var output strings.Builder
+		env := cli.Env{Args: append(args, "--dir", s.Dir), Stdout: &output, Stderr: &output, LookupEnv: func(string) (string, bool) { return "", false }}
+		cli.Main(t.Context(), env)
+		return output.String()
+	}
+	partner := s.deployChanges("changes-forced")
+	partner.fail("A", http.StatusUnprocessableEntity)
+	s.passes(partner, "A=1 B=1", "B=1")
+	partner.fail("", 0)
+	rejected := s.rejected(2, "422")
+	s.passes(partner, "A=2", "A=2")
+	run("messages", "resend", rejected, "--overwrite-newer")
+	s.equal("accepted", partner.take(), "A=1")
+	id := s.unconfirmedKeys("1 resent")
+	for _, verb := range []string{"redeliver", "accept"} {
+		if listed := run("todo"); !strings.Contains(listed, "integrations "+verb+" changes-forced "+id) {
+			t.Errorf("todo prints %s; want the command %s", listed, verb)
+		}
+	}
+	s.equal("output", run("integrations", "accept", "changes-forced", id), "accepted 1 key of integration changes-forced\n")
+	s.unconfirmedKeys("")
 }

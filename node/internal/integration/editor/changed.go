@@ -7,7 +7,6 @@ import (
 
 	"signalbox.internal/node/internal/integration/fingerprint"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/wire/integrations"
 )
 
@@ -83,10 +82,6 @@ func sourcesOfKey(t model.Target) (paths []string) {
 func MemoryEffect(before, after model.Model) string {
 	old, now := before.ChangedStep(), after.ChangedStep()
 	sorted := func(paths []string) []string { return slices.Sorted(slices.Values(paths)) }
-	former := fingerprint.Targets(before)
-	isNew := func(t memory.Target) bool {
-		return !slices.ContainsFunc(former, func(other memory.Target) bool { return other.Digest == t.Digest })
-	}
 	switch {
 	case now == nil && old == nil:
 		return ""
@@ -94,7 +89,7 @@ func MemoryEffect(before, after model.Model) string {
 		return integrations.MemoryDeleted
 	case old == nil, !slices.Equal(old.Key, now.Key), !slices.Equal(sorted(old.Compare), sorted(now.Compare)):
 		return integrations.MemoryRestarts
-	case slices.ContainsFunc(fingerprint.Targets(after), isNew):
+	case len(fingerprint.Changed(fingerprint.Targets(before), fingerprint.Targets(after))) > 0:
 		return integrations.MemoryOutdated
 	}
 	return ""

@@ -45,6 +45,13 @@ func Edited(m model.Model, files map[string][]byte) (targets []memory.Target) {
 	return targets
 }
 
+// Changed returns the targets that receive something which none of the former ones did.
+func Changed(former, targets []memory.Target) []memory.Target {
+	return slices.DeleteFunc(slices.Clone(targets), func(t memory.Target) bool {
+		return slices.ContainsFunc(former, func(other memory.Target) bool { return other.Digest == t.Digest })
+	})
+}
+
 func digest(text string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(text))) }
 
 func overwrites(t model.Target) bool {

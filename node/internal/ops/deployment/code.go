@@ -238,6 +238,7 @@ func (pl Planner) Compile(c *endpoint.Call, code Code) (map[string]deploy.Checke
 		}
 		p := code.Named(result.Package)
 		p.Services, p.Warnings, byName[p.Name] = nil, result.Warnings, result
+		p.Warnings = slices.Concat(p.Warnings, pl.unconfirmedWarnings(c.Context(), p))
 		p.compiled = result.Services
 		for _, s := range result.Services {
 			p.Services = append(p.Services, s.Name)

@@ -70,6 +70,7 @@ func (l *Ledger) beginMemory(ctx context.Context, a *attempt) error {
 	// The ID alone returns when a message is submitted again after its progress has expired.
 	a.memory = l.memory.Begin(definition, fmt.Sprint(a.ID, a.Started.UnixNano()))
 	a.memory.Repeat, a.memory.Version = a.control.Repeat, a.call.Version()
+	a.memory.Forced = a.control.Resend != nil && !a.control.Resend.SkipOutdated
 	a.call.AtEnd(func() { _ = a.memory.Close(ctx) }) // unconfirmed keys count as changed
 	return nil
 }
@@ -141,9 +142,6 @@ type rememberArgs struct {
 
 func remember(ctx context.Context, a *attempt, in rememberArgs) (any, error) {
 	a.memory.Withhold(in.Undelivered, in.Resumed)
-	if resend := a.control.Resend; resend != nil {
-		a.memory.Forced = !resend.SkipOutdated && resend.Outdated.Load() > 0
-	}
 	if in.Confirm {
 		a.memory.Confirm()
 	}

@@ -264,7 +264,7 @@ func TestLimit(t *testing.T) {
 	a := s.Begin(r.service, "run")
 	out, err := a.Compare(t.Context(), records(1, 1, 2, 1, 3, 1, 1, 2))
 	r.must(errors.Join(err, a.Close(t.Context())))
-	r.equal("passed, again and full", out, "{[0 1 3] [] [2]}")
+	r.equal("passed, again and full", [][]int{out.Passed, out.Again, out.Full}, "[[0 1 3] [] [2]]")
 }
 
 func TestForgetAbsent(t *testing.T) {
