@@ -58,6 +58,7 @@ func rules() []rule {
 		{"POST", "/integrations/*/removal/decline", destructive, false},
 		{"POST", "/integrations/*/resume", changesIt, false},
 		{"POST", "/integrations/*/run", changesIt, false},
+		{"POST", "/integrations/*/unconfirmed-keys", destructive, false},
 		{"POST", "/jobs/*/backfill", changesIt, true},
 		{"POST", "/jobs/*/pause", changesIt, false},
 		{"POST", "/jobs/*/resume", changesIt, false},

@@ -33,12 +33,16 @@ func checkChangedRecords(t *testing.T, n *nodetest.Node, p *partner) {
 	p.expect(t, "/prices ", `{"price":"5.00","sku":"D"}`)
 }
 
-// checkMirror expects sites to write only the changed row, and to remove the absent one.
-func checkMirror(t *testing.T, n *nodetest.Node) {
+// checkMirror expects sites to write only the changed row, and to remove the absent one. Restored keys are
+// unconfirmed, so it then writes all rows.
+func checkMirror(t *testing.T, n *nodetest.Node, v variant) {
 	t.Helper()
+	want := `[["S1","Mill","first.csv"],["S2","Quay","second.csv"],["S3","Yard","first.csv"]]`
+	if v.file == backupFile {
+		want = strings.ReplaceAll(want, "first.csv", "second.csv")
+	}
 	deliverFile(t, inboxOf(n, "sites"), "second.csv", "Code,Name\nS1,Mill\nS2,Quay\nS3,Yard\n")
-	awaitRows(t, n, "SELECT code, name, file FROM sites ORDER BY code",
-		`[["S1","Mill","first.csv"],["S2","Quay","second.csv"],["S3","Yard","first.csv"]]`)
+	awaitRows(t, n, "SELECT code, name, file FROM sites ORDER BY code", want)
 }
 
 // awaitTodo returns the to-do item of a kind about a subject.

@@ -80,7 +80,7 @@ func TestSamples(t *testing.T) {
 			update(t, n, "outgoing", "keep.lab", object{"enabled": true, "port": p.hl7Port})
 
 			checkChangedRecords(t, n, p)
-			checkMirror(t, n)
+			checkMirror(t, n, v)
 			checkTruncatedFile(t, n)
 			checkHL7Queue(t, n, p)
 			checkStoredResponse(t, n, p)

@@ -91,6 +91,7 @@ import type {
   IntegrationCode,
   IntegrationCodeRequest,
   IntegrationConfirmedRemoval,
+  IntegrationDecidedKeys,
   IntegrationDeleteRequest,
   IntegrationDeletion,
   IntegrationDescribeRequest,
@@ -98,6 +99,7 @@ import type {
   IntegrationForgetRequest,
   IntegrationForgotten,
   IntegrationGallery,
+  IntegrationKeysDecision,
   IntegrationMemory,
   IntegrationOpened,
   IntegrationPreview,
@@ -419,6 +421,12 @@ export const decideJoin = /* @__PURE__ */ operation<{
   id: string
   body: DecideJoin
 }, void>('POST', '/join-requests/{id}')
+
+/** Decide whether an integration delivers the unchanged records of its unconfirmed keys again. */
+export const decideUnconfirmedKeys = /* @__PURE__ */ operation<{
+  name: string
+  body: IntegrationKeysDecision
+}, IntegrationDecidedKeys>('POST', '/integrations/{name}/unconfirmed-keys')
 
 /** Retain the rows that a stopped run would remove from a mirrored table, and discard its input. With the ID of a withheld removal, dismiss that item. */
 export const declineRemoval = /* @__PURE__ */ operation<{

@@ -6284,7 +6284,7 @@ export interface IntegrationForgotten {
 export interface IntegrationMemoryNotice {
   /** the number of remembered keys */
   keys: number;
-  /** outdated: the change reaches unchanged records only with forget; restarts: every record counts as changed once; deleted: the step was removed */
+  /** outdated: the keys become unconfirmed; restarts: every record counts as changed once; deleted: the step was removed */
   effect: string;
 }
 
@@ -6495,6 +6495,32 @@ export interface IntegrationRows {
   rows: string[][];
   /** the table has further rows */
   more?: boolean;
+}
+
+/** UnconfirmedKeys asks whether an integration delivers unchanged records again, because targets may have other values. */
+export interface IntegrationUnconfirmedKeys {
+  /** pass it to the decision, which then fails after another change or restore */
+  id: string;
+  /** the number of unconfirmed keys */
+  keys: number;
+  /** changed: the targets now receive something else; restored: the keys are from an earlier state; resent: a resend has overwritten newer values */
+  reason: string;
+  since?: string;
+  /** those that get no unchanged record without a decision */
+  targets: string[];
+}
+
+/** KeysDecision answers [UnconfirmedKeys]. */
+export interface IntegrationKeysDecision {
+  id: string;
+  /** redeliver: all targets get the next record of each key; accept: unchanged records are still skipped */
+  action: string;
+}
+
+/** DecidedKeys is the result of a [KeysDecision]. */
+export interface IntegrationDecidedKeys {
+  /** the number of keys that were unconfirmed */
+  keys: number;
 }
 
 /** PositionReset says why a SQL channel has stopped: its table has new rows behind the saved position. */
@@ -6918,7 +6944,7 @@ export interface TodoGap {
 export interface TodoItem {
   /** the same in every list that has the item */
   id: string;
-  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, not_removed, setting, paused or join_request; later releases add others */
+  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, not_removed, unconfirmed_keys, setting, paused or join_request; later releases add others */
   kind: string;
   /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
   subject: string;
@@ -6973,6 +6999,8 @@ export interface TodoItem {
   removal?: IntegrationRemoval;
   /** only for not_removed */
   withheld?: IntegrationWithheldRemoval;
+  /** only for unconfirmed_keys */
+  unconfirmed?: IntegrationUnconfirmedKeys;
 }
 
 /** TodoSetting is a field of the definition that is the item's subject. */

@@ -71,7 +71,7 @@ func canRepeatAlone(m model.Model, later []model.Step) bool {
 		return true
 	}
 	linksTargets := func(t model.Target) bool {
-		marksRows := m.Source.Query != nil && t.SQL != nil && t.Connection == m.Source.Query.Connection
+		marksRows := m.Source.Query != nil && t.SQL != nil && (t.Connection == m.Source.Query.Connection || t.SQL.Mode == "update")
 		return marksRows || t.Response != ""
 	}
 	return !slices.ContainsFunc(m.Targets, linksTargets) && !slices.ContainsFunc(later, isGroup)
