@@ -25,7 +25,7 @@ func Targets(m model.Model) []memory.Target {
 	canRepeat := canRepeatAlone(m, m.Steps[at:])
 	targets := make([]memory.Target, len(m.Targets))
 	for i, t := range m.Targets {
-		targets[i] = memory.Target{Name: t.Name, Digest: digest(settingsOf(m, at, i)), Overwrites: canRepeat && overwrites(t)}
+		targets[i] = memory.Target{Name: t.Name, Digest: digest(settingsOf(m, at, i)), Overwrites: canRepeat && t.Overwrites()}
 	}
 	return targets
 }
@@ -54,20 +54,13 @@ func Changed(former, targets []memory.Target) []memory.Target {
 
 func digest(text string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(text))) }
 
-func overwrites(t model.Target) bool {
-	if t.HTTP != nil {
-		return strings.EqualFold(t.HTTP.Method, "PUT") || strings.EqualFold(t.HTTP.Method, "PATCH")
-	}
-	return t.SQL != nil && t.SQL.Mode != "insert" && len(t.SQL.Key) > 0
-}
-
 // canRepeatAlone reports whether an unchanged record can pass the later steps, and reach only the targets that
 // overwrite, without any other effect.
 func canRepeatAlone(m model.Model, later []model.Step) bool {
 	if slices.ContainsFunc(later, func(s model.Step) bool { return s.Lookup != nil && s.Lookup.Query != nil }) { // it may write
 		return false
 	}
-	if !slices.ContainsFunc(m.Targets, func(t model.Target) bool { return !overwrites(t) }) {
+	if !slices.ContainsFunc(m.Targets, func(t model.Target) bool { return !t.Overwrites() }) {
 		return true
 	}
 	linksTargets := func(t model.Target) bool {
