@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"path/filepath"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/all"
@@ -16,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
@@ -127,6 +129,11 @@ func (n *Node) openStores() {
 	n.identities = &feature.Watch{Gate: n.features, Capability: feature.RequestIDs}
 	n.writeLogs = &feature.Watch{Gate: n.features, Capability: feature.WrittenKeys}
 	n.ledger = ledger.New(ledger.Config{
+		Targets: func(ctx context.Context, hash string) ([]memory.Target, error) {
+			return n.integrations.Targets(ctx, n.deployer, hash)
+		},
+		RestoredAt: func(ctx context.Context) (time.Time, error) { return n.workflows.RestoredAt(ctx) },
+
 		Node:        n.cfg.Name,
 		Cursors:     n.durable,
 		Leases:      n.store,

@@ -89,6 +89,8 @@ func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covere
 		return recordChoices(item), int64(len(item.Records))
 	case item.Removal != nil:
 		choices = removalChoices(item, withContent)
+	case item.Unconfirmed != nil:
+		choices = unconfirmedChoices(item)
 	case item.Withheld != nil:
 		choices = withheldChoices(item)
 	case item.Position != nil:

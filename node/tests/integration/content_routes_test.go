@@ -180,6 +180,7 @@ func (s *site) actions(w markedWork) []action {
 		{"purgeSubscription", []request{{fill: subscription, body: empty}}},
 		{"runIntegration", fills("stock")},
 		{"forgetIntegrationKeys", []request{{fill: "stock", body: integrations.ForgetRequest{All: true}}}},
+		{"decideUnconfirmedKeys", []request{{fill: "stock", body: empty}}},
 		{"confirmRemoval", []request{{fill: "stock", body: empty}}},
 		{"resumeConsumer", []request{{fill: "stock", body: empty}}},
 		{"declineRemoval", []request{{fill: "stock", body: empty}}},

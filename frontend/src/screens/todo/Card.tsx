@@ -20,13 +20,14 @@ import { useOrphanedRecords } from './queries'
 import { Removal } from './Removal'
 import { Approvals, FailedRuns, ParkedRuns } from './Runs'
 import { Setting } from './Setting'
+import { UnconfirmedKeys } from './UnconfirmedKeys'
 import { Withheld } from './Withheld'
 
 const bodies: Readonly<Record<string, ComponentType<ItemProps>>> = {
   approval: Approvals, outcome: Outcomes, job_run: JobRuns, position_reset: PositionReset,
   parked_run: ParkedRuns, failed_runs: FailedRuns, rejected_records: Records,
   changed_input: ChangedInput, failed_messages: FailedMessages, removal: Removal, paused: Paused, join_request: JoinRequest,
-  setting: Setting, not_removed: Withheld,
+  setting: Setting, not_removed: Withheld, unconfirmed_keys: UnconfirmedKeys,
 }
 
 interface CardProps {

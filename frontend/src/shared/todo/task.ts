@@ -21,6 +21,7 @@ export type Task = { cluster: Cluster } & (
   | { type: 'resend' | 'discard'; selection: Selection }
   | { type: 'join'; request: { id: string; name: string; code: string }; verb: 'approve' | 'refuse' }
   | { type: 'removal'; integration: string; removal: NonNullable<TodoItem['removal']>; verb: 'confirm' | 'decline' }
+  | { type: 'unconfirmedKeys'; integration: string; unconfirmed: NonNullable<TodoItem['unconfirmed']>; verb: 'redeliver' | 'accept' }
   | { type: 'jobRun'; job: string; run: TodoJobRun; verb: 'retry' | 'dismiss' }
   | { type: 'position'; channel: string; position: NonNullable<TodoItem['position']>; from: 'start' | 'saved' }
   | { type: 'setting'; kind: string; definition: string; integrations?: string[] | undefined; reason: string; verb: 'adopt' | 'keep' }

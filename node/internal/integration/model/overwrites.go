@@ -9,10 +9,11 @@ import (
 // Overwrites reports whether a record can replace an earlier one with its key, so that the order of inputs matters. It
 // corresponds to overwrites in the SDK.
 func (m Model) Overwrites() bool {
-	return m.ChangedStep() != nil || slices.ContainsFunc(m.Targets, Target.overwrites)
+	return m.ChangedStep() != nil || slices.ContainsFunc(m.Targets, Target.Overwrites)
 }
 
-func (t Target) overwrites() bool {
+// Overwrites reports whether the target replaces what it has for a key.
+func (t Target) Overwrites() bool {
 	if t.HTTP != nil {
 		return strings.EqualFold(t.HTTP.Method, http.MethodPut) || strings.EqualFold(t.HTTP.Method, http.MethodPatch)
 	}

@@ -52,6 +52,8 @@ type Sources struct {
 	ChangedInputs func(context.Context) (map[string]integrations.ChangedInput, error)                                                         // by service
 	Removals      func(context.Context, content.Permission) (map[string]integrations.Removal, map[string]integrations.WithheldRemoval, error) // by service
 
+	UnconfirmedKeys func(context.Context) (map[string]integrations.UnconfirmedKeys, error) // by service
+
 	ClusterPause func() *api.ClusterPause
 	JobStates    func(context.Context) ([]odb.JobState, error)
 	JobRuns      func(context.Context, odb.RunQuery) ([]odb.Run, error)
@@ -97,6 +99,7 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	read(todowire.SourcePauses, l.addPositionResets)
 	read(todowire.SourceIntegrations, l.addIntegrations)
 	read(todowire.SourceIntegrations, l.addRemovals)
+	read(todowire.SourceIntegrations, l.addUnconfirmedKeys)
 	read(todowire.SourceSettings, l.addSettings)
 	read(todowire.SourcePauses, l.addPauses)
 	if role.Includes(odb.Admin) {

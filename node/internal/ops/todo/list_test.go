@@ -42,10 +42,11 @@ func emptySources(t *testing.T, err error) Sources {
 		t.Fatal(snapErr)
 	}
 	return Sources{
-		Cluster:   "acme",
-		Snapshot:  func() *odb.Snapshot { return snap },
-		Mask:      strings.NewReplacer("s3cret", "•••").Replace,
-		CountRuns: func(context.Context, ...odb.WorkflowState) ([]odb.WorkflowCount, error) { return nil, err },
+		UnconfirmedKeys: func(context.Context) (map[string]integrations.UnconfirmedKeys, error) { return nil, err },
+		Cluster:         "acme",
+		Snapshot:        func() *odb.Snapshot { return snap },
+		Mask:            strings.NewReplacer("s3cret", "•••").Replace,
+		CountRuns:       func(context.Context, ...odb.WorkflowState) ([]odb.WorkflowCount, error) { return nil, err },
 		Outcomes: func(context.Context, int, content.Permission) (outcomes.Unknown, error) {
 			return outcomes.Unknown{}, err
 		},

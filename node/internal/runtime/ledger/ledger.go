@@ -51,6 +51,10 @@ type Config struct {
 	// LacksWriteLog reports whether a member does not log the keys that it writes. It can be nil.
 	LacksWriteLog func() bool
 
+	// Targets and RestoredAt are as in [memory.Config].
+	Targets    func(ctx context.Context, hash string) ([]memory.Target, error)
+	RestoredAt func(context.Context) (time.Time, error)
+
 	// FailedFiles returns a function that reports whether a channel may still have a file among its failed ones.
 	FailedFiles func(context.Context) func(channelID, messageID string) bool
 	// Discard resolves the failed message with a correlation ID, and reports whether it has. It can be nil.
@@ -96,7 +100,7 @@ func New(cfg Config) *Ledger {
 			Name: "signalbox_integration_records_total", Help: "Records that integrations have read on this node, by their first outcome: written, skipped or rejected.",
 		}, []string{"integration", "outcome"}),
 	}
-	l.memory = memory.New(memory.Config{Node: cfg.Node, Cursors: cfg.Cursors, Leases: cfg.Leases, Snapshot: l.latest, Now: cfg.Now})
+	l.memory = memory.New(memory.Config{Node: cfg.Node, Cursors: cfg.Cursors, Leases: cfg.Leases, Snapshot: l.latest, Now: cfg.Now, Targets: cfg.Targets, RestoredAt: cfg.RestoredAt})
 	return l
 }
 
@@ -104,6 +108,7 @@ func New(cfg Config) *Ledger {
 func (l *Ledger) Run(ctx context.Context) error {
 	var pruner sync.WaitGroup
 	defer pruner.Wait()
+	pruner.Go(func() { l.adoptMemories(ctx) })
 	pruner.Go(func() {
 		for backoff.Sleep(ctx, pruneEvery) {
 			if err := errors.Join(l.prune(ctx), l.memory.Prune(ctx)); err != nil {

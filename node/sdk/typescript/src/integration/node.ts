@@ -1,6 +1,6 @@
 // The node's operations for integrations.
 import { type Blob, ServiceError } from "@signalbox/sdk";
-import type { Compared, Digested, Remembered } from "./changed";
+import type { CompareArgs, Compared, Digested, Remembered } from "./changed";
 import type { KeyCollation } from "./collation";
 import type { Problem } from "./item";
 import type { Begun, Ledger } from "./ledger";
@@ -30,7 +30,7 @@ export const ledger: Ledger = {
 
 /** The keys that the integration remembers between runs. */
 export const memory = {
-  compare: (digests: string, forgetAfter: string | undefined, postpone: boolean): Compared => host("integration.compare", { digests, forgetAfter, postpone }) as Compared,
+  compare: (args: CompareArgs): Compared => host("integration.compare", args) as Compared,
   storeClaims: (): void => { host("integration.storeClaims", {}); },
   remember: (args: Remembered): void => { host("integration.remember", args); },
   forget: (digests: string): void => { host("integration.forget", { digests }); },

@@ -231,6 +231,7 @@ export class Pipeline {
       active = i === this.comparison?.index ? this.selectChanged(active) : this.step(active, i);
     }
     this.map(active);
+    this.comparison?.withhold();
     this.shapes.learn(active);
     this.examples?.mapWithExamples(active);
     return items;

@@ -1,4 +1,5 @@
 import type { Ctx, SqlExecutor } from "@signalbox/sdk";
+import type { ComparedField } from "./changed";
 import type { KeyCollation } from "./collation";
 import type { ShapeChanged } from "./errors";
 import type { LookupLog } from "./lookuplog";
@@ -139,6 +140,8 @@ export interface ChangedOptions {
   /** The names of the key's fields, and of the compared ones. After a change of either, every record counts as changed. */
   key: readonly string[];
   compare?: readonly string[];
+  /** How the values of `compare`, or which fields of the record, are compared. Without it, they count as they are. */
+  fields?: readonly ComparedField[];
   /** A duration such as "30d". A key that has not changed for so long is forgotten within a day. */
   forgetAfter?: string;
   /** Returns the values of the key, followed by the compared values or by the whole record. */
