@@ -76,8 +76,8 @@ func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *begun) error 
 	if a.turn == nil {
 		return nil
 	}
-	isShared := !a.Bulk && !a.remembers && !a.isRepeated
-	if out.Waits = isShared; isShared {
+	out.Waits = !a.Bulk && !a.remembers && !a.isRepeated
+	if out.Waits {
 		return nil
 	}
 	if err := l.awaitKeys(ctx, a, nil); err != nil {

@@ -18,7 +18,8 @@ import { rejectRerouted } from "./rerouted";
 import { receiptsOf, reconcile, type Resend, type ResendState } from "./resend";
 import { type FileContext, restoreUnmarkedPart, type RunFile, SingleFile, TrackedFile } from "./runfile";
 import { Spool } from "./spool";
-import { type Failure, type Part, type Rejected, TableStage } from "./tablestage";
+import { writeBatch } from "./tablebatch";
+import { type Failure, type Part, TableStage } from "./tablestage";
 import { inQueryTransaction } from "./transaction";
 import type { Integration, Meta, RequestWriter, RunInfo } from "./types";
 
@@ -270,6 +271,7 @@ export class Delivery {
       const item = items[i]!;
       this.sendRecord(item, outlet);
       if (item.problem || item.incomplete || item.listed) continue;
+      this.options.writeLog.addSent(outlet, outlet.index, item);
       if (this.endsAt(item, outlet)) this.options.onSent(item);
     }
   }
@@ -310,7 +312,6 @@ export class Delivery {
       }
       if (outlet.response) this.late!.add(item, outlet, id, response);
       outlet.received.add(id);
-      if (i === 0) this.options.writeLog.add(outlet, outlet.index, [item]);
       this.options.reopened?.advance(outlet, [item]);
       this.once = true;
       this.progress.mark(outlet.identity, i === results.length - 1 ? ids : [], [id], resend?.input);
@@ -333,51 +334,14 @@ export class Delivery {
     else item.incomplete = { target: outlet.name, problem: problemOf(error, `targets.${outlet.name}`, item.line) };
   }
 
-  /** Writes the items that the tables accept, in one transaction if possible, and rejects the others. */
   private writeTables(items: Item[], stage: TableStage): void {
-    if (this.stopped) return;
     if (this.remembers) ledger.sending({ claims: items.flatMap((item) => item.claims ?? []) });
-    if (!stage.canUndo(items)) {
-      this.writeSingly(items, stage);
-      return;
-    }
-    if (this.settleRows(items, stage, stage.writeSkipping(items))) return;
-    const failure = stage.write(items, (parts) => { this.markWritten(items, stage, parts); });
-    if (failure === undefined) return;
-    if (items.length === 1) {
-      this.rejectRows(items[0]!, failure);
-    } else if (this.options.strict && !this.mayWait(failure)) {
-      this.rejectRows(...stage.firstRejected(items, failure));
-      this.writeTables(items, stage); // unless the run has stopped, that record only waits
-    } else if (!this.settleRows(items, stage, stage.writeAccepted(items, failure))) {
-      this.writeTables(items.slice(0, items.length >> 1), stage);
-      this.writeTables(items.slice(items.length >> 1), stage);
-    }
-  }
-
-  /** Rejects the items that a write has omitted, and marks the others. Returns false if nothing was written. */
-  private settleRows(items: Item[], stage: TableStage, rejected: Rejected | undefined): boolean {
-    if (rejected === undefined) return false;
-    for (const [item, own] of rejected) this.rejectRows(item, own);
-    const accepted = items.filter((item) => !rejected.has(item));
-    this.markWritten(accepted, stage, stage.partsOf(accepted));
-    return true;
-  }
-
-  /** Gives each item its own transaction, because such tables can lack savepoints too. One mark covers all that were written. */
-  private writeSingly(items: Item[], stage: TableStage): void {
-    const written: Item[] = [];
-    try {
-      stage.singly(items, () => {
-        for (const item of items) {
-          if (this.stopped) return;
-          const failure = stage.write([item], () => { written.push(item); });
-          if (failure !== undefined) this.rejectRows(item, failure);
-        }
-      });
-    } finally {
-      this.markWritten(written, stage, stage.partsOf(written));
-    }
+    writeBatch(items, stage, {
+      isStopped: () => this.stopped,
+      stops: (failure) => this.options.strict && !this.mayWait(failure),
+      reject: (item, failure) => { this.rejectRows(item, failure); },
+      markWritten: (written, parts) => { this.markWritten(written, stage, parts); },
+    });
   }
 
   private mayWait({ isConflict }: Failure): boolean {

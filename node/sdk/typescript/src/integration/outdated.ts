@@ -92,6 +92,11 @@ export class WriteLog {
     else this.recent.push([target, index, items.slice()]);
   }
 
+  /** Like `add`, for an item's requests. They are reported with their batch, because each has a commit of its own. */
+  addSent(target: Target, index: number, item: Item): void {
+    if (hasKey(target)) this.recent.push([target, index, [item]]);
+  }
+
   /** Call it once a complete input writes. It decides about every row of the mirrored tables, also those that it lacks. */
   addMirrors(targets: readonly Target[]): void {
     if (!this.watched) return;
