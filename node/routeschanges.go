@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
 	"signalbox.internal/node/internal/ops/rehearsal/rehearsaladmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
+	"signalbox.internal/odb"
 )
 
 // changesRoutes returns the admin routes for changing the configuration.
@@ -73,6 +74,14 @@ func (n *Node) changesRoutes(env *endpoint.Env) []endpoint.Route {
 			Replacement: n.replacement,
 		}.Routes(),
 	)
+}
+
+// checkDeployment rejects new code after which a tool or a backlog has no service.
+func (n *Node) checkDeployment(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) error {
+	if err := n.checkTools(ctx, snap, changes); err != nil {
+		return err
+	}
+	return backlog.Checker{Topics: n.topics, Consumers: n.cluster.Consumers}.CheckDeployment(ctx, snap, changes)
 }
 
 // changeWriter returns the path by which handlers change definitions.

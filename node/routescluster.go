@@ -104,6 +104,7 @@ func (n *Node) alertHandlers() alertadmin.Handlers {
 func (n *Node) clusterPause() resume.Manager {
 	return resume.Manager{
 		Store:         n.pauses(),
+		Queues:        n.durable,
 		Reconciler:    n.rec,
 		Connections:   n.outgoing,
 		Floating:      n.cfg.FloatingAddress != "",

@@ -21,6 +21,8 @@ func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers)
 		Outcomes:        n.outcomes.Unknown,
 		FailureGroups:   n.failures.MessageGroups,
 		Consumers:       n.cluster.Consumers,
+		Subscriptions:   n.topics.Subscriptions,
+		History:         n.store.History,
 		PositionReset:   n.intake.PositionReset,
 		ListMessages:    n.failures.List,
 		CountLetters:    n.letters.CountByOwner,

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
@@ -33,9 +34,10 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 	return slices.Concat(
 		jobs.Routes(),
 		topicadmin.Handlers{
-			Topics: n.topics,
-			Queues: n.durable,
-			Purges: n.purges(),
+			Topics:  n.topics,
+			Queues:  n.durable,
+			Purges:  n.purges(),
+			Release: func(ctx context.Context, id string) error { return n.clusterPause().Release(ctx, id) },
 		}.Routes(),
 		messageadmin.Handlers{
 			Messages: n.messages,

@@ -12,6 +12,18 @@ type ChannelControl struct {
 
 	// Inherited is set if a target's queue was paused together with its integration, and so resumes with it.
 	Inherited bool `json:"inherited,omitempty"`
+
+	// Restored is set from a restore until an operator decides. Pausing and resuming do not affect it.
+	Restored RestoredChannel `json:"restored,omitzero"`
+}
+
+// RestoredChannel says that the original cluster may have done work of a channel after its backup: it may have
+// delivered the backlog, or have accepted the request IDs of MCP tools.
+type RestoredChannel struct {
+	Backup   time.Time `json:"backup"`
+	At       time.Time `json:"at"`
+	Messages int64     `json:"messages,omitempty"` // in the restored backlog; the channel delivers nothing while it has any
+	LastSeq  int64     `json:"last_seq,omitempty"` // of those messages
 }
 
 // WithChannelControls returns the same definitions with other controls, by channel ID.

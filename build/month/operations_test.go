@@ -127,6 +127,7 @@ func (s *site) loseAndRestore() {
 	s.expect(backlog...)
 	s.expect(append(later, rest[3])...)
 	s.run("resume", "--all")
+	s.run("restored", "deliver", "--all")
 	s.reconcile(advanced)
 	s.reconcile(waiting)
 	s.run("workflow", "resume", "--all", "--confirm=false") // the other runs have not advanced

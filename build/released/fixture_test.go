@@ -26,6 +26,7 @@ import (
 	"signalbox.internal/cluster/clock"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/tests/releasekit"
 )
 
@@ -254,7 +255,9 @@ func startAtReleaseDate(t *testing.T, release string, o nodetest.Options) *nodet
 // startRestored restores a released backup, and starts its node at [releaseDate].
 func startRestored(t *testing.T, release, backup string) *nodetest.Node {
 	t.Helper()
-	return startAtReleaseDate(t, release, nodetest.Options{Dir: restore(t, release, backup)})
+	n := startAtReleaseDate(t, release, nodetest.Options{Dir: restore(t, release, backup)})
+	kittest.DeliverRestored(t, n.API)
+	return n
 }
 
 // restore returns a new data directory with a released backup.

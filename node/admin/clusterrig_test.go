@@ -22,6 +22,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/diagnostics/supportadmin"
 	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
+	"signalbox.internal/node/wire/pause"
 	"signalbox.internal/odb"
 )
 
@@ -118,6 +119,10 @@ func (notPaused) Summary() *api.ClusterPause { return nil }
 func (notPaused) Review(context.Context) api.ClusterPause { return api.ClusterPause{} }
 
 func (notPaused) Resume(context.Context, api.ResumeCluster) error { return nil }
+
+func (notPaused) Decide(context.Context, pause.RestoreDecision) (pause.RestoreDecided, error) {
+	return pause.RestoreDecided{}, nil
+}
 
 func statusHandlers(cfg parts) statusadmin.Handlers {
 	return statusadmin.Handlers{

@@ -36,9 +36,10 @@ func workRoutes(cfg parts) []endpoint.Route {
 	return slices.Concat(
 		jobs.Routes(),
 		topicadmin.Handlers{
-			Topics: noTopics{},
-			Queues: noTopics{},
-			Purges: noTopics{},
+			Topics:  noTopics{},
+			Queues:  noTopics{},
+			Purges:  noTopics{},
+			Release: func(context.Context, string) error { return nil },
 		}.Routes(),
 		messageadmin.Handlers{
 			Messages: messages{},

@@ -28,7 +28,7 @@ type PausedItem struct {
 	Name     string        `json:"name"`
 	Paused   bool          `json:"paused"`
 	Needs    []string      `json:"needs,omitempty" jsonschema:"KIND/NAME of the paused connections that its definition or its service's code names"`
-	OwnPause bool          `json:"own_pause,omitempty" jsonschema:"the job or backup schedule also has a pause of its own, which resuming does not lift"`
+	OwnPause bool          `json:"own_pause,omitempty" jsonschema:"the job or backup schedule also has a pause of its own, or the channel a restored backlog, which resuming does not release"`
 	Backlog  *Subscription `json:"backlog,omitempty" jsonschema:"the stored messages that the channel delivers once it is resumed"`
 }
 

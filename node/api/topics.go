@@ -30,7 +30,7 @@ type Subscription struct {
 	FormerChannel string `json:"former_channel,omitempty" jsonschema:"last name of a deleted channel, if its deletion is among the recent changes"`
 	DeletedIn     int64  `json:"deleted_in,omitempty" jsonschema:"the revision that deleted it"`
 
-	Paused bool `json:"paused,omitempty" jsonschema:"the cluster's pause holds the channel, so messages accumulate"`
+	Paused bool `json:"paused,omitempty" jsonschema:"the cluster's pause or a restored backlog holds the channel, so messages accumulate"`
 }
 
 // Publish is a message for a topic.

@@ -86,6 +86,7 @@ func TestBacklogSurvivesMaintenance(t *testing.T) {
 	}
 
 	n = restoreFrom(t, file, "", &logText{})
+	kittest.DeliverRestored(t, n.API)
 	if _, err := n.API.CopyODB(t.Context(), "replicated", nil); err != nil {
 		t.Fatal(err)
 	}

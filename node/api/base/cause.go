@@ -44,6 +44,7 @@ const (
 	CausePositionReset    = "position_reset"    // of a channel whose table has new rows behind the saved position
 	CauseJobFailures      = "job_failures"      // the job has reached its limit of consecutive failures
 	CauseChangedInput     = "changed_input"     // failures have paused an integration whose input lacks fields; fields
+	CauseRestoredBacklog  = "restored_backlog"  // of a channel
 	CauseRestoredRun      = "restored_run"      // of a workflow run
 	CauseRestoredSchedule = "restored_schedule" // of a backup schedule
 )

@@ -21,7 +21,8 @@ func newTodo(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "todo", Short: "List what waits for a person, with the commands that complete it",
 		Long: `Lists approvals, unknown outcomes, interrupted job runs, parked and failed runs,
-failed messages, rejected records, changed inputs, pauses and join requests.
+failed messages, orphaned and restored backlogs, rejected records, changed
+inputs, pauses and join requests.
 Equal items are one entry with a count. Stopped queues come first, then the
 items with a deadline, then the oldest.
 
@@ -98,6 +99,9 @@ func (v todoView) show(o *screen.Screen, list todo.TodoList) {
 
 func (v todoView) heading(item todo.TodoItem) string {
 	parts := []string{fmt.Sprintf("%s %s: %s", item.Action, item.Subject, describeItem(item))}
+	if item.Reason == todo.ReasonQueueStopped {
+		parts = append(parts, "queue stopped"+screen.Pick(item.Waiting == 0, "", " with "+screen.Plural(item.Waiting, "waiting message")))
+	}
 	if !item.Since.IsZero() {
 		parts = append(parts, "for "+roughAge(v.now.Sub(item.Since)))
 	}
@@ -117,6 +121,10 @@ func describeItem(item todo.TodoItem) string {
 		return screen.Plural(item.Count, "unknown outcome") + screen.Pick(item.Connection == "", "", " on "+item.Connection)
 	case todo.KindJobRun:
 		return screen.Plural(item.Count, "job run") + " with an unknown outcome"
+	case todo.KindBacklog:
+		return screen.Plural(item.Count, "message") + " without a consumer"
+	case todo.KindRequestIDs:
+		return "a restore has lost request IDs"
 	case todo.KindRemoval:
 		return "removal of " + screen.Plural(item.Count, "row")
 	case todo.KindNotRemoved:
@@ -128,7 +136,7 @@ func describeItem(item todo.TodoItem) string {
 			return fmt.Sprintf("the %s's setting %s", s.Kind, s.Field)
 		}
 	case todo.KindPaused:
-		nouns := map[string]string{todo.PausedRuns: "run", todo.PausedJob: "job", todo.PausedBackup: "backup schedule"}
+		nouns := map[string]string{todo.PausedRuns: "run", todo.PausedBacklog: "message", todo.PausedJob: "job", todo.PausedBackup: "backup schedule"}
 		return screen.Plural(item.Count, "paused "+cmp.Or(nouns[item.Reason], "item"))
 	}
 	return screen.Plural(item.Count, strings.TrimSuffix(strings.ReplaceAll(item.Kind, "_", " "), "s"))

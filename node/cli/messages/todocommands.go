@@ -87,6 +87,10 @@ func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covere
 		choices = failureChoices(item)
 	case len(item.Records) > 0:
 		return recordChoices(item), int64(len(item.Records))
+	case item.Backlog != nil:
+		choices = orphanChoices(item)
+	case item.Lost != nil:
+		choices = restoredChoices(item)
 	case item.Removal != nil:
 		choices = removalChoices(item, withContent)
 	case item.Unconfirmed != nil:
@@ -194,6 +198,9 @@ func failureChoices(item todo.TodoItem) []choice {
 		return []choice{choose("restore the deleted channel "+sample.Channel+" (see signalbox history), then:", resend), discard}
 	case sample.Code == todo.CodeHeldBack:
 		return heldChoices(item)
+	case item.Action == todo.ActionDiscard:
+		discard.text = fmt.Sprintf("only their senders can repeat these requests, of which the newest is %s %s; discard them:", sample.Method, sample.Path)
+		return []choice{discard}
 	case item.Action == todo.ActionFix:
 		text := "correct the code in FOLDER" + screen.Pick(sample.Place == "", "", ", at "+sample.Place) + ", then:"
 		return []choice{choose(text, suggest("deploy", "FOLDER"), resend), discard}

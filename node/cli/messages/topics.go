@@ -160,7 +160,7 @@ the topic has no subscription, nothing is stored and the exit code is 3.`,
 }
 
 func newPurge(a *app) *cobra.Command {
-	var yes, unreadable bool
+	var yes, unreadable, orphaned bool
 	cmd := &cobra.Command{
 		Use: "purge CHANNEL", Short: "Delete the undelivered messages of a subscription",
 		Long: `Permanently deletes a subscription's undelivered messages, including delayed
@@ -181,6 +181,9 @@ Requires the admin role and is recorded in the audit log.`,
 			if err != nil {
 				return err
 			}
+			if orphaned && s.State != api.SubscriptionOrphaned {
+				return command.Failf(command.ExitConflict, "the backlog has a consumer again, %s; nothing was deleted", s.Channel)
+			}
 			purge, what := c.PurgeSubscription, screen.Plural(s.Depth+s.Delayed, "undelivered message")
 			if unreadable {
 				purge, what = c.PurgeUnreadable, "the unreadable messages"
@@ -200,6 +203,7 @@ Requires the admin role and is recorded in the audit log.`,
 		}),
 	}
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	cmd.Flags().BoolVar(&orphaned, "orphaned", false, "delete nothing unless the backlog is orphaned")
 	cmd.Flags().BoolVar(&unreadable, "unreadable", false, "delete only the messages that the node cannot decrypt")
 	return cmd
 }

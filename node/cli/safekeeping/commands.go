@@ -15,7 +15,7 @@ type app struct{ *command.App }
 func Commands(shared *command.App) []*cobra.Command {
 	a := &app{shared}
 	return []*cobra.Command{
-		newBackup(a), command.NeedsSupportedOS(newRestore(a)), newResume(a), newStorage(a),
+		newBackup(a), command.NeedsSupportedOS(newRestore(a)), newRestored(a), newResume(a), newStorage(a),
 	}
 }
 

@@ -22,9 +22,9 @@ func newResume(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "resume [KIND/NAME...]", Short: "Review and resume a paused cluster",
 		Long: `Without arguments, lists what waits after "signalbox restore --paused" or a
-salvage, with the backlog of each channel, and changes nothing. The original
-cluster may already have delivered these messages; "signalbox topics purge"
-deletes them.
+salvage, with the backlog of each channel, and changes nothing. A restored
+backlog also needs its own decision, with "signalbox restored", because the
+original cluster may already have delivered it.
 
 With arguments, resumes those items. New definitions stay paused until --all
 resumes everything and ends the pause. Resuming requires the admin role and
@@ -66,7 +66,9 @@ func showPause(o *screen.Screen, before, p client.ClusterPause) {
 	if !p.Paused {
 		o.Line("The cluster is %s paused.", screen.Pick(before.Paused, "no longer", "not"))
 		for _, item := range before.Items {
-			if item.OwnPause {
+			if item.OwnPause && item.Kind == "channel" {
+				o.Line("channel/%s waits for a decision on its restored backlog; see signalbox todo", screen.Clean(item.Name))
+			} else if item.OwnPause {
 				o.Line("%s/%s retains its own pause; see signalbox %s resume --help", item.Kind, screen.Clean(item.Name), item.Kind)
 			}
 		}

@@ -54,7 +54,7 @@ func (s *site) routes() (all []route) {
 // may always read content, so the test shows that they reject every other role.
 var adminRoutes = strings.Fields(`
 	createAccount updateAccount unlockAccount deleteAccount createToken deleteToken signOutAccount requireSecondFactor resetSecondFactor
-	newClaimCode testSignIn resumeCluster inspectHost forwardSetup removeWitness createJoinToken deleteJoinToken decideJoin
+	newClaimCode testSignIn resumeCluster decideRestored inspectHost forwardSetup removeWitness createJoinToken deleteJoinToken decideJoin
 	rotateKeys forgetKeys replaceKeys rotateGossipKeys removeNode beginUpgrade uploadBinary beginClusterUpgrade abortClusterUpgrade
 	acceptODB planRescue rescueODB repairODB setRetention freeStorage
 	backup inspectBackup runBackup resumeBackup listBackupFiles downloadBackup copyODB profile`)

@@ -234,6 +234,7 @@ func TestPausedCopyContactsNoPartner(t *testing.T) {
 	if review.Waiting != 13 || orders.Backlog.Depth != 1 || !slices.Equal(orders.Needs, []string{"outgoing/erp"}) {
 		t.Errorf("got the review %+v", review)
 	}
+	kittest.DeliverRestored(t, n.API)
 	p.expectOnly(t, "relay")
 
 	resume(t, second)

@@ -74,10 +74,13 @@ func TestSubscriptionsSurvive(t *testing.T) {
 		t.Errorf("the export has subscriptions: %s", exported)
 	}
 
-	const ends = "pubsub erp: this change ends its subscription to orders.new, which has 4 waiting messages"
+	const ends = "pubsub erp: this change ends its subscription to orders.new, which has 0 waiting messages"
 	_, err := n.API.Revert(ctx, api.RevertRequest{Revision: first.Revision})
 	kittest.WantProblem(t, err, http.StatusConflict, "conflicts")
 	wantWarning(t, kittest.Must(n.API.Rollback(ctx, api.RollbackRequest{Revision: first.Revision - 1}))(t).Warnings, "pubsub erp and its credential are retained")
+	_, err = n.API.Apply(ctx, api.ApplyRequest{Documents: version("file").Documents})
+	kittest.WantProblem(t, err, http.StatusConflict, "pubsub erp: this change would orphan 4 waiting messages")
+	kittest.Must(n.API.PurgeSubscription(ctx, kittest.Must(n.API.Subscriptions(ctx))(t)[0].ID))(t)
 	wantWarning(t, kittest.Must(n.API.Apply(ctx, api.ApplyRequest{Documents: version("file").Documents}))(t).Warnings, ends)
 }
 

@@ -41,7 +41,7 @@ var routeSections = []section{
 	{"Nodes", "nodes topology balancer restart upgrade"},
 	{"Joining a cluster", "join join-tokens join-requests hosts"},
 	{"Keys, certificates and the audit log", "secrets keys gossip-keys certificates audit"},
-	{"ODB and backups", "odb backup backups pause resume"},
+	{"ODB and backups", "odb backup backups pause resume restored"},
 }
 
 // operation is the part of an OpenAPI operation that the page shows.

@@ -21,6 +21,8 @@ const (
 	KindRejectedRecords = "rejected_records" // of an integration
 	KindChangedInput    = "changed_input"    // an integration's input lacks expected fields
 	KindFailedMessages  = "failed_messages"  // unresolved messages with one cause
+	KindBacklog         = "backlog"          // waiting messages whose consumer no longer exists
+	KindRequestIDs      = "request_ids"      // a restore has lost those of an MCP channel
 	KindRemoval         = "removal"          // a run would remove many rows of a mirrored table
 	KindNotRemoved      = "not_removed"      // a run had no proof that it may remove rows of a mirrored table
 	KindUnconfirmedKeys = "unconfirmed_keys" // an integration skips records that its targets may not have
@@ -38,6 +40,8 @@ const (
 	ActionCorrect = "correct" // correct the data and resend it, or discard it
 	ActionEdit    = "edit"    // adapt the integration to its input, and resend
 	ActionResend  = "resend"  // resend the messages, or discard them
+	ActionDiscard = "discard" // discard the messages, which only their senders can repeat
+	ActionMove    = "move"    // give the backlog to a channel, or purge it
 	ActionFix     = "fix"     // deploy corrected code, then resend the messages or migrate the runs
 	ActionConfirm = "confirm" // confirm the removal, or decline it; or deliver unconfirmed keys again, or accept them
 	ActionReview  = "review"  // adopt the safe value, keep the pinned one, or edit the definition; or remove the cause of a withheld removal
@@ -48,6 +52,7 @@ const (
 const (
 	PausedCluster = "cluster" // by a restore or salvage
 	PausedRuns    = "runs"    // of a workflow, by a restore
+	PausedBacklog = "backlog" // of a channel, by a restore
 	PausedJob     = "job"     // by its limit of failures
 	PausedBackup  = "backup"  // a backup schedule, by a restore
 )
@@ -55,7 +60,7 @@ const (
 // ReasonOrphaned is the [TodoItem.Reason] of failed messages whose channel was deleted.
 const ReasonOrphaned = "orphaned"
 
-// ReasonQueueStopped is the [TodoItem.Reason] of failed messages in the stopped queue of an integration's target.
+// ReasonQueueStopped is the [TodoItem.Reason] of failed messages and unknown outcomes in the stopped queue of an integration's target.
 const ReasonQueueStopped = "queue_stopped"
 
 // The values of [TodoGap.Source].
@@ -93,14 +98,14 @@ type TodoGap struct { //nolint:revive // TypeScript and OpenAPI have one namespa
 // TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due.
 type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID      string    `json:"id" jsonschema:"the same in every list that has the item"`
-	Kind    string    `json:"kind" jsonschema:"approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, not_removed, unconfirmed_keys, setting, paused or join_request; later releases add others"`
+	Kind    string    `json:"kind" jsonschema:"approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, backlog, request_ids, removal, not_removed, unconfirmed_keys, setting, paused or join_request; later releases add others"`
 	Subject string    `json:"subject" jsonschema:"name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node"`
 	Count   int64     `json:"count"`
 	Since   time.Time `json:"since,omitzero" jsonschema:"when the oldest began to wait; absent if that is unknown"`
 	Due     time.Time `json:"due,omitzero" jsonschema:"the earliest time at which one expires without a decision"`
-	Action  string    `json:"action" jsonschema:"approve, settle, retry, rerun, correct, edit, resend, fix, confirm, review or resume; later releases add others"`
+	Action  string    `json:"action" jsonschema:"approve, settle, retry, rerun, correct, edit, resend, discard, move, fix, confirm, review or resume; later releases add others"`
 	Role    odb.Role  `json:"role" jsonschema:"the minimum role for the action"`
-	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, job or backup; failed_messages: orphaned if their channel was deleted, or queue_stopped if their target's queue waits for them"`
+	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them"`
 	Step    string    `json:"step,omitempty" jsonschema:"parked_run: the step; approval: the awaited signals"`
 
 	Detail     string      `json:"detail,omitempty" jsonschema:"the error or the reason, in English"`
@@ -111,6 +116,10 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	AsOf        time.Time `json:"as_of,omitzero" jsonschema:"the item has nothing that changed after this time; a bulk action should skip what did"`
 	Restored    bool      `json:"restored,omitempty" jsonschema:"failed_runs: some failed before a restore, so their reruns park before each step"`
 	NotDeployed bool      `json:"not_deployed,omitempty" jsonschema:"parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them"`
+
+	Waiting int64             `json:"waiting,omitempty" jsonschema:"with the reason queue_stopped: the messages that wait in the queue"`
+	Backlog *api.Subscription `json:"backlog,omitempty" jsonschema:"only for backlog"`
+	Lost    *TodoPeriod       `json:"lost,omitempty" jsonschema:"request_ids and a paused backlog: the period whose work the restored cluster does not know"`
 
 	Position *channels.PositionReset `json:"position,omitempty" jsonschema:"only for position_reset"`
 
@@ -129,6 +138,12 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	Withheld *integrations.WithheldRemoval `json:"withheld,omitempty" jsonschema:"only for not_removed"`
 
 	Unconfirmed *integrations.UnconfirmedKeys `json:"unconfirmed,omitempty" jsonschema:"only for unconfirmed_keys"`
+}
+
+// TodoPeriod is the time between a backup and its restore.
+type TodoPeriod struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
+	From time.Time `json:"from"`
+	To   time.Time `json:"to"`
 }
 
 // TodoSetting is a field of the definition that is the item's subject.

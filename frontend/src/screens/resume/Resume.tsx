@@ -57,7 +57,7 @@ function ResumeDialog({ cluster, request, items, onClose }: { cluster: Cluster; 
   const resume = useResume(cluster)
   const keys = request.items
   const chosen = items.filter((item) => keys?.includes(keyOf(item)) ?? true)
-  const messages = chosen.reduce((sum, { backlog }) => sum + (backlog ? backlog.depth + backlog.delayed : 0), 0)
+  const messages = chosen.reduce((sum, { backlog, own_pause: held }) => sum + (backlog && !held ? backlog.depth + backlog.delayed : 0), 0)
   const needs = keys ? chosen.flatMap((item) => item.needs ?? []) : []
   return (
     <Confirm

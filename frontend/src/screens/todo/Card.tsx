@@ -11,6 +11,7 @@ import { helpOf, rolloutTitle, titleOf, waitingTargets } from '../../shared/todo
 import type { Task } from '../../shared/todo/task'
 import { ClusterTile } from '../../shared/ui/ClusterTile'
 import { roleName, t } from '../../text'
+import { OrphanedBacklog, RestoredChannel } from './Backlogs'
 import { JobRuns } from './JobRuns'
 import { ChangedInput, FailedMessages, Outcomes, Records } from './Messages'
 import { JoinRequest, Other, Paused } from './Operations'
@@ -27,6 +28,7 @@ const bodies: Readonly<Record<string, ComponentType<ItemProps>>> = {
   approval: Approvals, outcome: Outcomes, job_run: JobRuns, position_reset: PositionReset,
   parked_run: ParkedRuns, failed_runs: FailedRuns, rejected_records: Records,
   changed_input: ChangedInput, failed_messages: FailedMessages, removal: Removal, paused: Paused, join_request: JoinRequest,
+  backlog: OrphanedBacklog, request_ids: RestoredChannel,
   setting: Setting, not_removed: Withheld, unconfirmed_keys: UnconfirmedKeys,
 }
 
@@ -51,6 +53,7 @@ export const ItemCard = memo(function ItemCard({ cluster, current, item, start }
         <Age since={item.since} due={item.due} />
       </div>
       <p className="quiet">{isIntendedPause(cluster, item) ? t('resume.copy.item', { name: cluster.copy_of ?? '' }) : help}</p>
+      {item.waiting && <p>{t('todo.queue.waiting', { n: item.waiting })}</p>}
       {!current && <p className="warn-text">{t('todo.outdated')}</p>}
       {current && sees(cluster, 'support') && <Body cluster={cluster} item={item} start={start} acts={may(cluster, 'operator')} />}
       {current && !may(cluster, item.role) && <p className="small quiet">{sees(cluster, item.role) ? t('todo.readOnly') : t('role.needs', { role: roleName(item.role) })}</p>}

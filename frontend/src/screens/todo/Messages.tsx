@@ -87,7 +87,7 @@ export function FailedMessages({ cluster, item, start, acts }: ItemProps): React
       <div className="row wrap end">
         <LinkButton to={messagesAt(cluster.id, { cause })}>{t('health.action.failures')}</LinkButton>
         {acts && <Button variant="default" onClick={() => start({ type: 'discard', cluster, selection })}>{t('messages.discard')}</Button>}
-        {acts && <Button variant={fix || corrects || orphaned ? 'default' : 'filled'} onClick={() => start({ type: 'resend', cluster, selection })}>{t('messages.send')}</Button>}
+        {acts && action !== 'discard' && <Button variant={fix || corrects || orphaned ? 'default' : 'filled'} onClick={() => start({ type: 'resend', cluster, selection })}>{t('messages.send')}</Button>}
         {acts && corrects && <Button onClick={() => start({ type: 'correct', cluster, id: next.id })}>{t('correct.open')}</Button>}
         {fix && <LinkButton primary to={fix}>{t('fix.open')}</LinkButton>}
         {orphaned && <LinkButton primary to={href(['c', cluster.id, 'history'])}>{t('place.history')}</LinkButton>}

@@ -6,6 +6,7 @@ import { isIntendedPause } from '../../api/todo'
 import { href } from '../../shared/router/router'
 import { Explained } from '../../shared/ui/Cause'
 import { t } from '../../text'
+import { RestoredChannel } from './Backlogs'
 import { type ItemProps, LinkButton } from './parts'
 import { RunActions } from './Runs'
 
@@ -13,6 +14,7 @@ export function Paused(props: ItemProps): ReactNode {
   const { cluster, item: { reason, subject, cause, detail, role }, start } = props
   const primary = !isIntendedPause(cluster, props.item)
   if (reason === 'runs') return <RunActions {...props} all={['resume']} />
+  if (reason === 'backlog') return <RestoredChannel {...props} />
   if (reason !== 'cluster' && reason !== 'job' && reason !== 'backup') return <Other {...props} />
   return (
     <>

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import { ResumeSchedule } from '../backups/ResumeSchedule'
 import { CorrectDialog } from '../messages/Correct'
 import { Discard } from '../messages/Discard'
+import { PurgeDialog } from '../messages/PurgeDialog'
 import { ResendDialog } from '../messages/Resend'
 import { DecideJoin } from '../nodes/DecideJoin'
 import { Decide } from '../outcomes/Decide'
@@ -12,6 +13,8 @@ import { DecideJobRun } from './DecideJobRun'
 import { DecideKeys } from './DecideKeys'
 import { DecidePosition } from './DecidePosition'
 import { DecideRemoval } from './DecideRemoval'
+import { DecideRestored } from './DecideRestored'
+import { MoveBacklog } from './MoveBacklog'
 import { ResumeJob } from './ResumeJob'
 import { ReviewSetting } from './ReviewSetting'
 import type { Task } from './task'
@@ -28,6 +31,8 @@ export function TaskDialog({ task, onClose }: { task: Task; onClose: () => void 
   if (task.type === 'jobRun') return <DecideJobRun {...task} onClose={onClose} />
   if (task.type === 'position') return <DecidePosition {...task} onClose={onClose} />
   if (task.type === 'setting') return <ReviewSetting {...task} onClose={onClose} />
+  if (task.type === 'restored') return <DecideRestored {...task} onClose={onClose} />
+  if ('of' in task) return task.type === 'move' ? <MoveBacklog {...task} onClose={onClose} /> : <PurgeDialog {...task} onClose={onClose} />
   if ('name' in task) return task.type === 'job' ? <ResumeJob {...task} onClose={onClose} /> : <ResumeSchedule {...task} onClose={onClose} />
   return task.type === 'resend' ? <ResendDialog cluster={cluster} {...task.selection} onClose={onClose} /> : <Discard cluster={cluster} {...task.selection} onClose={onClose} />
 }

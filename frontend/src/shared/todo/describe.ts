@@ -22,7 +22,7 @@ export function helpOf(item: TodoItem): string | undefined {
   const { kind, reason, action } = item
   if (needsNewName(item)) return t('todo.help.notDeployed')
   if (isFinal(item)) return t('todo.help.noRerun')
-  return optionalText(`todo.help.${reason}`) ?? optionalText(`todo.help.${kind}.${action}`) ?? optionalText(`todo.help.${kind}`)
+  return optionalText(`todo.help.${kind}.${reason}`) ?? optionalText(`todo.help.${reason}`) ?? optionalText(`todo.help.${kind}.${action}`) ?? optionalText(`todo.help.${kind}`)
 }
 
 export const actionText = ({ action }: TodoItem): string => optionalText(`todo.action.${action}`) ?? t('todo.action.open')

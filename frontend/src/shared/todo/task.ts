@@ -1,5 +1,5 @@
 // What a button of the to-do list opens. A task is a copy, so its dialog outlives the item.
-import type { Cluster, OnceRecord, TodoItem, TodoJobRun, TodoRun } from '../../api/types'
+import type { Cluster, OnceRecord, Subscription, TodoItem, TodoJobRun, TodoRun } from '../../api/types'
 import { failuresUntil } from '../messages/listed'
 import type { Verb } from '../outcomes/queries'
 import type { Draft } from '../workflows/actions'
@@ -25,5 +25,7 @@ export type Task = { cluster: Cluster } & (
   | { type: 'jobRun'; job: string; run: TodoJobRun; verb: 'retry' | 'dismiss' }
   | { type: 'position'; channel: string; position: NonNullable<TodoItem['position']>; from: 'start' | 'saved' }
   | { type: 'setting'; kind: string; definition: string; integrations?: string[] | undefined; reason: string; verb: 'adopt' | 'keep' }
+  | { type: 'move' | 'purge'; of: Subscription }
+  | { type: 'restored'; channel: string; count: number; decision: 'deliver' | 'discard' | 'dismiss' }
   | { type: 'job' | 'backup'; name: string }
 )

@@ -34,6 +34,7 @@ export const audit = {
   'audit.actions.createJoinToken': 'Beitrittstoken anlegen',
   'audit.actions.createToken': 'Token anlegen',
   'audit.actions.decideJoin': 'Beitritt entscheiden',
+  'audit.actions.decideRestored': 'Über wiederhergestellte Kanäle entscheiden',
   'audit.actions.declineRemoval': 'Entfernen von Zeilen ablehnen',
   'audit.actions.deleteAccount': 'Konto löschen',
   'audit.actions.deleteDefinition': 'Definition löschen',

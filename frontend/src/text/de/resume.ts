@@ -15,7 +15,7 @@ export const resume = {
   'resume.named': '{name} fortsetzen',
   'resume.needs': 'Benötigt pausierte Verbindungen: {names}',
   'resume.ownPause': 'Hat zusätzlich eine eigene Pause',
-  'resume.ownPauses': 'Jobs und Sicherungszeitpläne behalten ihre eigenen Pausen. Heben Sie diese auf der jeweiligen Seite auf.',
+  'resume.ownPauses': 'Jobs und Sicherungszeitpläne behalten ihre eigenen Pausen. Heben Sie diese auf der jeweiligen Seite auf. Über wiederhergestellte Rückstände entscheiden Sie unter „Aufgaben“.',
   'resume.paused': 'Dieser Cluster ist pausiert.',
   'resume.reason': 'Grund der Pause: {reason}.',
   'resume.resumed': 'fortgesetzt',

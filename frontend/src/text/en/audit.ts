@@ -33,6 +33,7 @@ export const audit = {
   'audit.actions.createJoinToken': 'Create join token',
   'audit.actions.createToken': 'Create token',
   'audit.actions.decideJoin': 'Decide join request',
+  'audit.actions.decideRestored': 'Decide on restored channels',
   'audit.actions.declineRemoval': 'Decline removal of rows',
   'audit.actions.deleteAccount': 'Delete account',
   'audit.actions.deleteDefinition': 'Delete definition',

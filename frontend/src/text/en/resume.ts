@@ -14,7 +14,7 @@ export const resume = {
   'resume.named': 'Resume {name}',
   'resume.needs': 'Needs paused connections: {names}',
   'resume.ownPause': 'Also has a pause of its own',
-  'resume.ownPauses': 'Jobs and backup schedules retain their own pauses. Lift those on their screens.',
+  'resume.ownPauses': 'Jobs and backup schedules retain their own pauses. Lift those on their screens. Restored backlogs wait for your decision under To do.',
   'resume.paused': 'This cluster is paused.',
   'resume.reason': 'The cluster is paused because {reason}.',
   'resume.resumed': 'resumed',

@@ -39,6 +39,9 @@ func (h Handlers) deleteIntegration(c *endpoint.Call, request wire.NameAndBody[i
 	if request.Body.Expect != nil && !slices.Equal(request.Body.Expect, out.Deleted) {
 		return integrations.Deletion{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "the parts of integration %s have changed; nothing was deleted; review the deletion again", in.Name)
 	}
+	if request.Body.Force {
+		h.Changes = h.Changes.Abandoning()
+	}
 	rev, err := h.Changes.Commit(c, cmp.Or(reason, "delete integration "+in.Name), changes)
 	if err != nil {
 		return integrations.Deletion{}, err

@@ -45,6 +45,9 @@ func (h Handlers) saveIntegration(c *endpoint.Call, request wire.Body[integratio
 	}
 	in.Model.Name = odb.CleanName(in.Model.Name)
 	c.About("package", in.Model.Name)
+	if in.Abandon {
+		h.Changes = h.Changes.Abandoning()
+	}
 	s := &integrationSave{h: h, c: c, in: in}
 	if err := s.prepare(); err != nil || in.DryRun {
 		return s.out, err

@@ -1,4 +1,4 @@
-// Package backlog warns about the waiting messages and open workflow runs that a change of the
+// Package backlog finds the waiting messages and open workflow runs that a change of the
 // configuration or of the code would orphan or reject.
 package backlog
 

@@ -35,7 +35,7 @@ func stoppedBy(before odb.Definition, after json.RawMessage) (stopped []stoppedC
 
 // queuesOf returns the IDs of a definition's queues by topic. That of a channel has no topic.
 func queuesOf(kind, id string, raw json.RawMessage) map[string]string {
-	if len(raw) == 0 || kind != "channel" && kind != "pubsub" {
+	if len(raw) == 0 || !hasQueues(kind) {
 		return nil
 	}
 	spec, _ := odb.Decode(kind, raw) //nolint:errcheck // an unreadable definition consumes nothing
@@ -48,8 +48,10 @@ func queuesOf(kind, id string, raw json.RawMessage) map[string]string {
 	return nil
 }
 
-func plannedStops(snap *odb.Snapshot, planned []odb.PlannedChange) (stopped []stoppedConsumer) {
-	for _, p := range planned {
+func hasQueues(kind string) bool { return kind == "channel" || kind == "pubsub" }
+
+func plannedStops(snap *odb.Snapshot, changes []odb.Change) (stopped []stoppedConsumer) {
+	for _, p := range changes {
 		unchanged := p.Op == odb.Rename && p.Spec == nil
 		if def, exists := snap.Get(p.Kind, p.Name); exists && p.Op != odb.Create && !unchanged {
 			stopped = append(stopped, stoppedBy(def, p.Spec)...)
@@ -60,7 +62,7 @@ func plannedStops(snap *odb.Snapshot, planned []odb.PlannedChange) (stopped []st
 
 // PlannedOrphans returns the warnings about the messages and workflow runs that planned changes would orphan.
 func (k Checker) PlannedOrphans(ctx context.Context, snap *odb.Snapshot, planned []odb.PlannedChange) []string {
-	return append(k.orphanWarnings(ctx, plannedStops(snap, planned), "would orphan"), k.OpenRuns(ctx, odb.Changes(planned))...)
+	return append(k.orphanWarnings(ctx, plannedStops(snap, odb.Changes(planned)), "would orphan"), k.OpenRuns(ctx, odb.Changes(planned))...)
 }
 
 // CommittedOrphans returns the warnings about the messages and workflow runs that a revision has orphaned.

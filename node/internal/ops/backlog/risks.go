@@ -25,7 +25,7 @@ func (k Checker) Risks(ctx context.Context, snap *odb.Snapshot, items []api.Merg
 			planned = append(planned, odb.PlannedChange{Change: odb.Change{Op: odb.Delete, Kind: item.Kind, Name: item.Name}})
 		}
 	}
-	stopped := plannedStops(snap, planned)
+	stopped := plannedStops(snap, odb.Changes(planned))
 	waiting, err := k.waitingIn(ctx, stopped)
 	for _, s := range stopped {
 		n := api.MergeNotice{Code: codeBacklog, Item: s.kind + "/" + s.name, Message: s.warning("would orphan", waiting[s.queue])}

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/deployment"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/telemetry/events"
@@ -65,6 +66,9 @@ func (w *Writer) commitJournaled(c *endpoint.Call, reason string, changes []odb.
 		}
 	}
 	if err := w.checkTools(c, changes); err != nil {
+		return odb.Revision{}, err
+	}
+	if err := w.checkConsumers(c, changes); err != nil {
 		return odb.Revision{}, err
 	}
 	changes, err := w.Adoption.Storable(c.Context(), changes)
@@ -148,6 +152,18 @@ func (w *Writer) ProblemsOf(defs ...odb.Definition) []odb.Problem {
 // Unchanged returns the response to a write that changes nothing.
 func (w *Writer) Unchanged(snap *odb.Snapshot) api.Applied {
 	return api.Applied{Revision: snap.Revision(), Changes: []api.Change{}, Running: w.Runs(snap.Revision())}
+}
+
+// checkConsumers rejects changes after which waiting messages have no consumer.
+func (w *Writer) checkConsumers(c *endpoint.Call, changes []odb.Change) error {
+	if w.abandons || !slices.ContainsFunc(changes, backlog.MayStopConsumer) {
+		return nil
+	}
+	snap, err := w.Env.Newest(c.Context())
+	if err != nil {
+		return err
+	}
+	return w.Backlog.CheckConsumers(c.Context(), snap, changes)
 }
 
 // checkTools rejects changes after which a service cannot be the tool of an MCP channel.

@@ -35,6 +35,16 @@ type Writer struct {
 	Backlog  backlog.Checker
 	Warnings specwarnings.Checker
 	Tools    mcp.Checker
+
+	abandons bool
+}
+
+// Abandoning returns a writer whose changes may orphan waiting messages. It is for a caller who has named the
+// consumer or confirmed the loss.
+func (w *Writer) Abandoning() *Writer {
+	abandoning := *w
+	abandoning.abandons = true
+	return &abandoning
 }
 
 // Sealer encrypts secrets with the cluster's key; *security.Sealer implements it.

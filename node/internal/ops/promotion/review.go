@@ -39,9 +39,8 @@ func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.J
 	result.Errors = append(result.Errors, resolved.Errors...)
 	if reverts {
 		result.Risks = append(result.Risks, m.Changes.Secrets(c).Restored(snap, resolved.Planned)...)
-	} else { // a revert must remain possible while a new receiver is down
-		result.Errors = append(result.Errors, m.Changes.Backlog.TargetBacklogs(c.Context(), snap, resolved.Planned)...)
 	}
+	result.Errors = append(result.Errors, m.Changes.Backlog.Stranded(c.Context(), snap, changes)...)
 	result.Risks = append(result.Risks, m.Changes.Backlog.Risks(c.Context(), snap, result.Items, resolved.Planned)...)
 	project.History(c.Env.Store.History).AttributeItems(c.Context(), journal, result.Items)
 	out = api.Merge{

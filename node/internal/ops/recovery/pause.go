@@ -15,13 +15,16 @@ type stoppedStore interface {
 	PauseWorkflowRuns(ctx context.Context) (int64, error)
 }
 
-// pause pauses the workflow runs and, if required, the cluster. It is not part of fill, which the repetition of
-// an interrupted restore can skip.
+// pause pauses the workflow runs, the backlogs and, if required, the cluster. It is not part of fill, which the
+// repetition of an interrupted restore can skip.
 func (r *restorer) pause(ctx context.Context, store stoppedStore) (err error) {
 	if r.pausedRuns, err = store.PauseWorkflowRuns(ctx); err != nil {
 		return err
 	}
 	stopped := pause.Stopped{Dir: r.settings.Dir, Cluster: r.settings.Cluster, ODB: store}
+	if r.heldBacklogs, err = stopped.HoldRestored(ctx, r.sum.MadeAt); err != nil {
+		return err
+	}
 	if r.paused = r.cfg.Paused || r.carried.Paused; r.paused {
 		return stopped.Pause(ctx, pause.RestoreReason(r.sum.MadeAt), r.cfg.StartTunnels)
 	}

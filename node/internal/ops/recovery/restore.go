@@ -56,12 +56,18 @@ type Restored struct {
 	FloatingAddress string
 	Paused          bool
 	PausedRuns      int64    // of workflows; they are paused even if the cluster is not
+	HeldBacklogs    int      // of channels; so are these
 	SignIns         []string // the security definitions whose refresh tokens a test copy does not use
 	Databases       []RestoredDatabase
 }
 
 // PausedRunsNote tells the user what to do about the paused workflow runs.
 func (r Restored) PausedRunsNote() string { return sqldb.PausedRunsNote(r.PausedRuns) }
+
+// HeldBacklogsNote tells the user what to do about the restored backlogs.
+func HeldBacklogsNote(count int) string {
+	return fmt.Sprintf("Channels with a restored backlog (%d) deliver nothing until you decide, because the original may have delivered it. See To do, or signalbox todo.", count)
+}
 
 // Restore makes a node of a backup: folder, settings, certificate authority, key
 // ring and ODB, into an empty database of any kind. The file is read to its end and
@@ -78,7 +84,7 @@ func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
 	return Restored{
 		Backup: r.sum, Config: r.settings, CA: filepath.Join(r.settings.Dir, datadir.CACert), TrafficTLS: r.carried.TrafficTLS,
 		Missing: r.missing, KeyValues: slices.Contains(r.sum.Names, partKV), FloatingAddress: r.carried.FloatingAddress, Paused: r.paused,
-		PausedRuns: r.pausedRuns, SignIns: r.signIns, Databases: r.restoredDatabases,
+		PausedRuns: r.pausedRuns, HeldBacklogs: r.heldBacklogs, SignIns: r.signIns, Databases: r.restoredDatabases,
 	}, nil
 }
 
@@ -97,8 +103,9 @@ type restorer struct {
 	made     leftovers
 	paused   bool
 
-	pausedRuns int64
-	signIns    []string
+	pausedRuns   int64
+	heldBacklogs int
+	signIns      []string
 
 	databases         []database // in the backup
 	restoredDatabases []RestoredDatabase

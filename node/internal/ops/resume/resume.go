@@ -1,5 +1,5 @@
-// Package resume lets an administrator review a paused cluster and resume it. Package pause
-// stores the state.
+// Package resume lets an administrator review a paused cluster and resume it, and decide on restored backlogs.
+// Package pause stores the state.
 package resume
 
 import (
@@ -19,6 +19,7 @@ import (
 // Manager serves the admin API. All fields are required.
 type Manager struct {
 	Store       pause.Store
+	Queues      odb.Queues
 	Reconciler  *reconcile.Reconciler
 	Connections *outgoing.Manager
 	Floating    bool // this node has a floating address configured

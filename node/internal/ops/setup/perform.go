@@ -105,6 +105,9 @@ func (s *Server) restore(ctx context.Context, in client.Setup, values map[string
 	if done.PausedRuns > 0 {
 		warnings = append(warnings, done.PausedRunsNote())
 	}
+	if done.HeldBacklogs > 0 {
+		warnings = append(warnings, recovery.HeldBacklogsNote(done.HeldBacklogs))
+	}
 	if len(done.SignIns) > 0 {
 		warnings = append(warnings, done.SignInNote())
 	}

@@ -45,6 +45,9 @@ type Sources struct {
 	Consumers     func(context.Context) api.Consumers
 	ListMessages  func(context.Context, api.MessageQuery, content.Permission) (api.Messages, error)
 
+	Subscriptions func(context.Context) ([]api.Subscription, error)
+	History       func(context.Context, odb.HistoryQuery) ([]odb.Revision, error)
+
 	PositionReset func(context.Context, odb.Definition) (*connector.PositionReset, error) // of a channel
 
 	CountLetters  func(context.Context) (map[string]int64, error) // by owner
@@ -71,6 +74,10 @@ type listing struct {
 	// unknown reads the outcomes once, for all kinds that must not repeat them.
 	unknown func() (outcomes.Unknown, error)
 
+	backlogs func() ([]api.Subscription, error) // reads them once
+
+	stopped map[string]int64 // the waiting messages of the stopped queues, by service; set by addFailedMessages
+
 	mu   sync.Mutex
 	list todowire.TodoList
 }
@@ -82,6 +89,7 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	defer cancel()
 	l := &listing{Sources: s, permission: p, started: time.Now().UTC()}
 	l.unknown = sync.OnceValues(func() (outcomes.Unknown, error) { return s.Outcomes(ctx, todowire.MaxEntries, p) })
+	l.backlogs = sync.OnceValues(func() ([]api.Subscription, error) { return s.Subscriptions(ctx) })
 
 	var readers sync.WaitGroup
 	read := func(source string, add func(context.Context) error) {
@@ -96,6 +104,8 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	read(todowire.SourceOutcomes, l.addOutcomes)
 	read(todowire.SourceJobs, l.addJobRuns)
 	read(todowire.SourceMessages, l.addFailedMessages)
+	read(todowire.SourceMessages, l.addOrphanedBacklogs)
+	read(todowire.SourcePauses, l.addRestoredChannels)
 	read(todowire.SourcePauses, l.addPositionResets)
 	read(todowire.SourceIntegrations, l.addIntegrations)
 	read(todowire.SourceIntegrations, l.addRemovals)
@@ -154,6 +164,7 @@ func (l *listing) omit(items int) {
 func (l *listing) finish(role odb.Role) todowire.TodoList {
 	out := l.list
 	out.Items = withoutAskingMessages(mergeChangedInputs(out.Items))
+	l.markStoppedQueues(out.Items)
 	if !role.Includes(odb.Support) {
 		out.Items = onlyCounts(out.Items)
 	}

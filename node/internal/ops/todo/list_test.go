@@ -55,6 +55,7 @@ func emptySources(t *testing.T, err error) Sources {
 		},
 		RestoredAt:    constant(time.Time{}, err),
 		FailureGroups: func(context.Context) api.FailureGroups { return api.FailureGroups{} },
+		Subscriptions: constant([]api.Subscription{}, nil),
 		CountLetters:  constant(map[string]int64{}, err),
 		ChangedInputs: constant(map[string]integrations.ChangedInput{}, err),
 		Removals: func(context.Context, content.Permission) (map[string]integrations.Removal, map[string]integrations.WithheldRemoval, error) {

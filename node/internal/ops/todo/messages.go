@@ -27,7 +27,7 @@ func (l *listing) addFailedMessages(ctx context.Context) error {
 		byService[g.Sample.Service] = append(byService[g.Sample.Service], g)
 	}
 	unknown, _ := l.unknown() //nolint:errcheck // addOutcomes reports it
-	stopped := l.stoppedQueues(ctx, groups.Items)
+	l.stopped = l.stoppedQueues(ctx, groups.Items)
 	for name, ofService := range byService {
 		var byCause map[string][]api.Message
 		if !samplesSuffice(ofService, unknown) {
@@ -38,7 +38,7 @@ func (l *listing) addFailedMessages(ctx context.Context) error {
 			byCause = read
 		}
 		for _, g := range ofService {
-			l.addFailureGroup(g, byCause[g.Cause], unknown, stopped[g.Sample.Channel])
+			l.addFailureGroup(g, byCause[g.Cause], unknown)
 		}
 	}
 	return nil
@@ -88,7 +88,7 @@ func (l *listing) readMessages(ctx context.Context, name string) (map[string][]a
 }
 
 // addFailureGroup adds the messages of g that wait for no outcome. Those that were not read count like its sample.
-func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknown outcomes.Unknown, stopsQueue bool) {
+func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknown outcomes.Unknown) {
 	own := slices.DeleteFunc(slices.Clone(read), unknown.Holds)
 	count := len(own)
 	if !unknown.Holds(g.Sample) {
@@ -114,9 +114,6 @@ func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknow
 	if g.Sample.Code == todowire.CodeHeldBack {
 		item.Action, item.Reason = todowire.ActionResend, todowire.ReasonHeldBack
 	}
-	if stopsQueue {
-		item.Reason = todowire.ReasonQueueStopped
-	}
 	if g.Sample.Orphaned {
 		item.Reason = todowire.ReasonOrphaned
 	}
@@ -130,9 +127,12 @@ func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknow
 func actionFor(m api.Message) string {
 	inCode := []string{service.CodeInternal, service.CodeOutput, service.CodeStack, service.CodeMemory, service.CodeOperation, service.CodeArguments}
 	inData := []int{http.StatusBadRequest, http.StatusUnprocessableEntity}
+	unread := m.Transport == odb.TransportHTTP && m.Service == "" && !m.Input // such as a request that its node only forwarded
 	switch {
 	case m.Orphaned:
 		return todowire.ActionFix
+	case unread:
+		return todowire.ActionDiscard
 	case m.Diagnosis.Is(base.CauseConnectionReadOnly): // a setting must change, not the code
 		return todowire.ActionResend
 	case m.Diagnosis.Is(base.CauseResponseLost): // also if the service has thrown an error of its own

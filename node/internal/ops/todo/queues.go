@@ -11,9 +11,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// stoppedQueues returns the channels of the targets' queues that a failed message has stopped. It asks the nodes only
-// if a queue has one.
-func (l *listing) stoppedQueues(ctx context.Context, groups []api.FailureGroup) map[string]bool {
+// stoppedQueues returns how many messages wait in the targets' queues that a failed message has stopped, by service.
+// It asks the nodes only if a queue has one.
+func (l *listing) stoppedQueues(ctx context.Context, groups []api.FailureGroup) map[string]int64 {
 	snap := l.Snapshot()
 	isQueue := func(channel string) bool {
 		spec, found := odb.Find[*odb.ChannelSpec](snap, "channel", channel)
@@ -22,11 +22,30 @@ func (l *listing) stoppedQueues(ctx context.Context, groups []api.FailureGroup) 
 	if !slices.ContainsFunc(groups, func(g api.FailureGroup) bool { return isQueue(g.Sample.Channel) }) {
 		return nil
 	}
-	stopped := map[string]bool{}
+	backlogs, _ := l.backlogs() //nolint:errcheck // addOrphanedBacklogs reports it
+	waiting := map[string]int64{}
+	for _, s := range backlogs {
+		waiting[s.Channel] = s.Depth + s.Delayed
+	}
+	stopped := map[string]int64{}
 	for _, c := range l.Consumers(ctx).Channels {
-		stopped[c.Channel] = c.Cause.Is(base.CausePauseAfter) && isQueue(c.Channel)
+		if c.Cause.Is(base.CausePauseAfter) && isQueue(c.Channel) {
+			spec, _ := odb.Find[*odb.ChannelSpec](snap, "channel", c.Channel)
+			stopped[spec.Service] = waiting[c.Channel]
+		}
 	}
 	return stopped
+}
+
+// markStoppedQueues gives their reason to the items for which a stopped queue waits.
+func (l *listing) markStoppedQueues(items []todowire.TodoItem) {
+	for i, item := range items {
+		waiting, stopped := l.stopped[item.Service]
+		stops := item.Kind == todowire.KindOutcome || item.Kind == todowire.KindFailedMessages
+		if stopped && stops && item.Reason != todowire.ReasonOrphaned {
+			items[i].Reason, items[i].Waiting = todowire.ReasonQueueStopped, waiting
+		}
+	}
 }
 
 // rank orders the items that hold up other messages before all others.

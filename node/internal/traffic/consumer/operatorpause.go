@@ -8,19 +8,29 @@ import (
 	"signalbox.internal/odb"
 )
 
-var errPausedByOperator = errors.New("its integration is paused; resume it with signalbox integrations resume")
+var (
+	errPausedByOperator = errors.New("its integration is paused; resume it with signalbox integrations resume")
+	errRestoredBacklog  = errors.New("its backlog was restored from a backup and may already have been delivered; decide with signalbox todo")
+)
 
-// applyControl keeps a new runner from calling its service if an operator has paused the channel.
-// Unlike the cluster's pause, this lets a listener or poller continue to store messages.
+// applyControl keeps a new runner from calling its service if an operator has paused the channel, or must decide on
+// its restored backlog. Unlike the cluster's pause, this lets a listener or poller continue to store messages.
 func (cr *channelRunner) applyControl(control odb.ChannelControl) {
-	if control.Paused && cr.pausedBy == nil {
-		cr.pausedBy = errPausedByOperator
-		cr.state, cr.reason = api.ChannelPaused, errPausedByOperator.Error()
-		cr.cause = base.NewCause(base.CauseOperator, "by", control.By)
+	switch {
+	case cr.pausedBy != nil:
+		return
+	case control.Paused:
+		cr.pausedBy, cr.cause = errPausedByOperator, base.NewCause(base.CauseOperator, "by", control.By)
+	case control.Restored.Messages > 0 && cr.channel.S.Queued():
+		cr.pausedBy, cr.cause = errRestoredBacklog, base.NewCause(base.CauseRestoredBacklog)
+	default:
+		return
 	}
+	cr.state, cr.reason = api.ChannelPaused, cr.pausedBy.Error()
 }
 
-// storesWhilePaused reports whether an operator has paused a channel that has a listener or poller.
+// storesWhilePaused reports whether its control holds a channel that has a listener or poller.
 func (cr *channelRunner) storesWhilePaused() bool {
-	return errors.Is(cr.pausedBy, errPausedByOperator) && (cr.listener != nil || cr.poller != nil)
+	byControl := errors.Is(cr.pausedBy, errPausedByOperator) || errors.Is(cr.pausedBy, errRestoredBacklog)
+	return byControl && (cr.listener != nil || cr.poller != nil)
 }

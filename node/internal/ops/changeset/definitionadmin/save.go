@@ -165,12 +165,12 @@ func (h Handlers) deleteDefinition(c *endpoint.Call, in definitions.DeleteDefini
 	if err != nil {
 		return api.Applied{}, err
 	}
-	return h.Changes.Apply(c, reason, []odb.Change{{Op: odb.Delete, Kind: kind, Name: name, Base: def.Version}})
+	return h.Changes.Abandoning().Apply(c, reason, []odb.Change{{Op: odb.Delete, Kind: kind, Name: name, Base: def.Version}})
 }
 
 // written applies one change and answers with the definition after it.
 func (h Handlers) written(c *endpoint.Call, reason string, change odb.Change, warnings ...string) (api.Written, error) {
-	rev, err := h.Changes.Commit(c, reason, []odb.Change{change})
+	rev, err := h.Changes.Abandoning().Commit(c, reason, []odb.Change{change})
 	name := change.Name
 	switch {
 	case change.Op == odb.Rename:

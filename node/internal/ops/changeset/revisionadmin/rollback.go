@@ -50,7 +50,7 @@ func (h Handlers) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in api
 	}
 	switch {
 	case in.DryRun:
-		if err := cmp.Or(odb.CheckGrowth(now, odb.Changes(planned)), h.Changes.CheckSupport(c, odb.Changes(planned))); err != nil {
+		if err := cmp.Or(odb.CheckGrowth(now, p.Changes), h.Changes.CheckSupport(c, p.Changes), h.Changes.Backlog.CheckConsumers(c.Context(), now, p.Changes)); err != nil {
 			return api.Applied{}, err
 		}
 		warnings := slices.Concat(h.lostSecrets(target, planned), notes, h.Changes.Backlog.PlannedOrphans(c.Context(), now, planned), h.Changes.Warnings.Changes(planned, target))

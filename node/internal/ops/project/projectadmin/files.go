@@ -85,9 +85,6 @@ func (h Handlers) applyFiles(c *endpoint.Call, in wire.Body[api.ApplyRequest]) (
 		out.Warnings = specwarnings.Texts(warnings)
 		return out, nil
 	}
-	if err := h.Changes.Backlog.CheckTargetBacklogs(c.Context(), snap, planned); err != nil {
-		return api.Applied{}, err
-	}
 	return h.Changes.Apply(c, reason, odb.Changes(planned))
 }
 

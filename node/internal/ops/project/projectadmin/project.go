@@ -171,9 +171,6 @@ func (p *projectApply) commitOn(now *odb.Snapshot, lastAttempt bool) (err error)
 			return err
 		}
 	}
-	if err := p.h.Changes.Backlog.CheckTargetBacklogs(p.c.Context(), p.snap, p.Planned); err != nil {
-		return err
-	}
 	next := changeset.Promotion{Snap: p.snap, Changes: odb.Changes(p.Planned), Source: p.in.Source}
 	var unrecorded []string
 	if p.in.Source != nil {

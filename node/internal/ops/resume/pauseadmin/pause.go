@@ -15,6 +15,8 @@ import (
 type Pause interface {
 	Review(ctx context.Context) api.ClusterPause
 	Resume(ctx context.Context, in api.ResumeCluster) error
+	// Decide returns what it has completed, also with an error.
+	Decide(ctx context.Context, in pause.RestoreDecision) (pause.RestoreDecided, error)
 }
 
 // Handlers has what the operations need.
@@ -27,6 +29,7 @@ func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
 		endpoint.Handle(pause.GetPause, h.review),
 		endpoint.Handle(pause.ResumeCluster, h.resume),
+		endpoint.Handle(pause.DecideRestored, h.decide),
 	}
 }
 
@@ -40,4 +43,12 @@ func (h Handlers) resume(c *endpoint.Call, in wire.Body[api.ResumeCluster]) (api
 	}
 	c.Audit("cluster resumed", "all", in.Body.All, "items", strings.Join(in.Body.Items, ", "))
 	return h.Pause.Review(c.Context()), nil
+}
+
+func (h Handlers) decide(c *endpoint.Call, in wire.Body[pause.RestoreDecision]) (pause.RestoreDecided, error) {
+	out, err := h.Pause.Decide(c.Context(), in.Body)
+	if len(out.Channels) > 0 {
+		c.Audit("restored channels decided", "decision", in.Body.Decision, "channels", endpoint.Shorten(out.Channels), "messages", out.Messages)
+	}
+	return out, err
 }

@@ -38,6 +38,8 @@ type Handlers struct {
 	Topics Topics
 	Queues Queues
 	Purges Purges
+	// Release ends the wait of a restored backlog, by the ID of its channel.
+	Release func(ctx context.Context, id string) error
 }
 
 // Routes returns the operations with their handlers.

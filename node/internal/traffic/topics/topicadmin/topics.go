@@ -2,6 +2,7 @@ package topicadmin
 
 import (
 	"context"
+	"errors"
 	"net/http"
 
 	"signalbox.internal/node/api"
@@ -16,39 +17,13 @@ import (
 
 func (h Handlers) listSubscriptions(c *endpoint.Call, _ wire.None) (api.List[api.Subscription], error) {
 	all, err := h.Topics.Subscriptions(c.Context())
-	nameDeleted(c, all)
+	topics.NameDeleted(c.Context(), c.Env.Store.History, all)
 	for i, s := range all {
-		all[i].Paused = s.State == api.SubscriptionActive && s.Service != "" && c.Env.Running().CheckResumed("channel", s.Channel) != nil
+		snap := c.Env.Running()
+		held := snap.CheckResumed("channel", s.Channel) != nil || snap.ChannelControls()[s.ID].Restored.Messages > 0
+		all[i].Paused = s.State == api.SubscriptionActive && s.Service != "" && held
 	}
 	return api.List[api.Subscription]{Items: all}, err
-}
-
-// deletionsSearched is how many revisions of channels are searched for the deletion of one.
-const deletionsSearched = 100
-
-// nameDeleted adds the former names of deleted channels, as far as the history shows them.
-func nameDeleted(c *endpoint.Call, all []api.Subscription) {
-	unnamed := map[string]*api.Subscription{}
-	for i, s := range all {
-		if s.Channel == "" {
-			unnamed[s.ID] = &all[i]
-		}
-	}
-	if len(unnamed) == 0 {
-		return
-	}
-	revisions, err := c.Env.Store.History(c.Context(), odb.HistoryQuery{Kind: "channel", Limit: deletionsSearched})
-	if err != nil {
-		return // the IDs still identify them
-	}
-	for _, r := range revisions {
-		for _, e := range r.Changes {
-			if s := unnamed[e.ID]; s != nil && e.Op == odb.Delete {
-				s.FormerChannel, s.DeletedIn = e.Name, r.Revision
-				delete(unnamed, e.ID)
-			}
-		}
-	}
 }
 
 // noteChannel makes a subscription's channel the subject of the audit entry, also of an invalid request.
@@ -71,7 +46,7 @@ func (h Handlers) purgeSubscription(c *endpoint.Call, in topicswire.PurgeSubscri
 		c.Audit("subscription purged", "subscription", in.ID, "messages", n)
 	}
 	if err == nil && !in.Unreadable {
-		err = h.recordPurge(c, in.ID, n)
+		err = errors.Join(h.recordPurge(c, in.ID, n), h.Release(context.WithoutCancel(c.Context()), in.ID))
 	}
 	return api.Purged{Messages: n}, err
 }

@@ -1,0 +1,35 @@
+package messages
+
+import (
+	"fmt"
+	"strconv"
+
+	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/pause"
+	"signalbox.internal/node/wire/todo"
+)
+
+func orphanChoices(item todo.TodoItem) []choice {
+	s := item.Backlog
+	choices := []choice{choose("give them to a CHANNEL whose service accepts them:", suggest("topics move", s.ID, "CHANNEL"))}
+	if s.DeletedIn > 0 {
+		choices = append(choices, choose("or undo the change that deleted their channel:", suggest("revert", strconv.FormatInt(s.DeletedIn, 10))))
+	}
+	return append(choices, choose("or discard them:", suggest("topics purge", s.ID).with("--orphaned", "--yes")))
+}
+
+func restoredChoices(item todo.TodoItem) []choice {
+	period := fmt.Sprintf("between %s and %s", screen.LocalTime(item.Lost.From), screen.LocalTime(item.Lost.To))
+	decide := func(decision string) suggestion { return suggest("restored "+decision, item.Subject) }
+	if item.Kind == todo.KindRequestIDs {
+		return []choice{
+			choose("the request IDs of tool calls " + period + " are unknown, so a repeated call acts again"),
+			choose("once no agent will repeat those calls:", decide(pause.Dismiss)),
+		}
+	}
+	return []choice{
+		choose("they were restored from a backup; check whether the original cluster delivered them " + period),
+		choose("if it did, or the receiver has newer values (this retains later messages):", decide(pause.Discard)),
+		choose("if not, or a repetition is harmless:", decide(pause.Deliver)),
+	}
+}

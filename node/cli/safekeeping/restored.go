@@ -1,0 +1,53 @@
+package safekeeping
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/pause"
+)
+
+func newRestored(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "restored deliver|discard|dismiss [CHANNEL...]", Short: "Deliver or discard the backlogs that a restore holds",
+		Long: `The original cluster may have delivered a backlog after its backup. A second
+delivery could repeat an effect, or overwrite a newer value. After a restore, a
+channel with a backlog therefore stores new messages, but delivers none until
+you decide. "signalbox todo" lists these channels. Check the receiver first.
+
+deliver releases the backlog. discard permanently deletes the restored messages,
+and delivers those that have arrived since. dismiss removes the item about the
+request IDs that an MCP channel has lost.
+
+Requires the admin role and cannot be undone. It exits with 4 if another
+operator has decided first.`,
+		Example: `  signalbox restored discard adt.queue.lab
+  signalbox restored deliver --all`,
+		Args: cobra.ArbitraryArgs, ValidArgs: []string{pause.Deliver, pause.Discard, pause.Dismiss},
+	}
+	all := cmd.Flags().Bool("all", false, "decide for all channels that wait for this decision")
+	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
+		if len(given) == 0 || *all == (len(given) > 1) {
+			return command.Usagef("give deliver, discard or dismiss, and either CHANNEL or --all")
+		}
+		in := pause.RestoreDecision{Decision: given[0], Channels: given[1:], All: *all}
+		out, err := client.Call(ctx, c, pause.DecideRestored, wire.Body[pause.RestoreDecision]{Body: in})
+		if err != nil {
+			return err
+		}
+		return a.Show(out, func(o *screen.Screen) {
+			channels := screen.Plural(len(out.Channels), "channel")
+			if in.Decision == pause.Dismiss {
+				o.Line("dismissed the item of %s", channels)
+				return
+			}
+			o.Line("%s %s of %s", screen.Pick(in.Decision == pause.Discard, "deleted", "released"), screen.Plural(out.Messages, "restored message"), channels)
+		})
+	})
+	return cmd
+}

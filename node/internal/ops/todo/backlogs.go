@@ -1,0 +1,55 @@
+package todo
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/traffic/topics"
+	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/odb"
+)
+
+// addOrphanedBacklogs adds one item for each queue whose messages have no consumer.
+func (l *listing) addOrphanedBacklogs(ctx context.Context) error {
+	all, err := l.backlogs()
+	orphans := slices.DeleteFunc(slices.Clone(all), func(s api.Subscription) bool { return s.State != api.SubscriptionOrphaned })
+	topics.NameDeleted(ctx, l.History, orphans)
+	for _, s := range orphans {
+		item := todowire.TodoItem{
+			Kind:    todowire.KindBacklog,
+			Subject: cmp.Or(s.Channel, s.FormerChannel, s.Topic, s.ID),
+			Count:   s.Depth + s.Delayed,
+			Action:  todowire.ActionMove,
+			Role:    odb.Admin,
+			Backlog: &s,
+		}
+		if s.Depth > 0 {
+			item.Since = l.started.Add(-time.Duration(s.Oldest * float64(time.Second))).Truncate(time.Second)
+		}
+		l.add(item, s.ID)
+	}
+	return err
+}
+
+// addRestoredChannels adds the backlogs that a restore holds, and the MCP channels whose request IDs it has lost.
+func (l *listing) addRestoredChannels(context.Context) error {
+	snap := l.Snapshot()
+	for _, channel := range odb.Each[*odb.ChannelSpec](snap) {
+		restored := snap.ChannelControls()[channel.ID].Restored
+		item := itemOfPause(todowire.PausedBacklog, channel.Name, restored.At, odb.Admin)
+		item.Lost = &todowire.TodoPeriod{From: restored.Backup, To: restored.At}
+		switch {
+		case restored.Messages > 0 && channel.S.Queued(): // otherwise it is orphaned
+			item.Count, item.Service = restored.Messages, channel.S.Service
+		case restored.Messages == 0 && !restored.At.IsZero():
+			item.Kind, item.Action, item.Reason = todowire.KindRequestIDs, todowire.ActionReview, ""
+		default:
+			continue
+		}
+		l.add(item, "")
+	}
+	return nil
+}
