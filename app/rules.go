@@ -90,6 +90,7 @@ func rules() []rule {
 		{"POST", "/rehearsals/*/cancel", reads, false},
 		{"POST", "/restart", destructive, false},
 		{"POST", "/restart/abort", changesIt, false},
+		{"POST", "/restored", destructive, false},
 		{"POST", "/resume", destructive, false},
 		{"POST", "/revert", destructive, true},
 		{"POST", "/rollback", destructive, true},

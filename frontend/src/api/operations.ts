@@ -181,6 +181,8 @@ import type {
   Resend,
   ResentMessages,
   RestartPlan,
+  RestoreDecided,
+  RestoreDecision,
   ResumeCluster,
   Retention,
   RetentionChange,
@@ -421,6 +423,11 @@ export const decideJoin = /* @__PURE__ */ operation<{
   id: string
   body: DecideJoin
 }, void>('POST', '/join-requests/{id}')
+
+/** Deliver or discard the backlogs that a restore holds, or dismiss the item about lost request IDs. Returns 409 if a channel waits for no such decision. */
+export const decideRestored = /* @__PURE__ */ operation<{
+  body: RestoreDecision
+}, RestoreDecided>('POST', '/restored')
 
 /** Decide whether an integration delivers the unchanged records of its unconfirmed keys again. */
 export const decideUnconfirmedKeys = /* @__PURE__ */ operation<{

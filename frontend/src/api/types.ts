@@ -3459,7 +3459,7 @@ export interface PausedItem {
   paused: boolean;
   /** KIND/NAME of the paused connections that its definition or its service's code names */
   needs?: string[];
-  /** the job or backup schedule also has a pause of its own, which resuming does not lift */
+  /** the job or backup schedule also has a pause of its own, or the channel a restored backlog, which resuming does not release */
   own_pause?: boolean;
   /** the stored messages that the channel delivers once it is resumed */
   backlog?: Subscription;
@@ -4249,7 +4249,7 @@ export interface Subscription {
   former_channel?: string;
   /** the revision that deleted it */
   deleted_in?: number;
-  /** the cluster's pause holds the channel, so messages accumulate */
+  /** the cluster's pause or a restored backlog holds the channel, so messages accumulate */
   paused?: boolean;
 }
 
@@ -6770,6 +6770,23 @@ export interface UploadedCertificate {
   problem?: Notice;
 }
 
+/** RestoreDecision decides on channels after a restore. Exactly one of Channels and All must be set. */
+export interface RestoreDecision {
+  /** deliver or discard a restored backlog, or dismiss the item about the request IDs of an MCP channel */
+  decision: string;
+  /** their names */
+  channels?: string[];
+  /** all channels that wait for this decision */
+  all?: boolean;
+}
+
+/** RestoreDecided is the result of a [RestoreDecision]. */
+export interface RestoreDecided {
+  channels: string[];
+  /** number of restored messages that were released or deleted */
+  messages: number;
+}
+
 /** DriftReport is a cluster's drift and the promotions that it no longer has. */
 export interface DriftReport extends Drift {
   /** revisions of the promotions that a revert or rollback has undone */
@@ -6944,7 +6961,7 @@ export interface TodoGap {
 export interface TodoItem {
   /** the same in every list that has the item */
   id: string;
-  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, removal, not_removed, unconfirmed_keys, setting, paused or join_request; later releases add others */
+  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, backlog, request_ids, removal, not_removed, unconfirmed_keys, setting, paused or join_request; later releases add others */
   kind: string;
   /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
   subject: string;
@@ -6953,11 +6970,11 @@ export interface TodoItem {
   since?: string;
   /** the earliest time at which one expires without a decision */
   due?: string;
-  /** approve, settle, retry, rerun, correct, edit, resend, fix, confirm, review or resume; later releases add others */
+  /** approve, settle, retry, rerun, correct, edit, resend, discard, move, fix, confirm, review or resume; later releases add others */
   action: string;
   /** the minimum role for the action */
   role: Role;
-  /** parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, job or backup; failed_messages: orphaned if their channel was deleted, or queue_stopped if their target's queue waits for them */
+  /** parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them */
   reason?: string;
   /** parked_run: the step; approval: the awaited signals */
   step?: string;
@@ -6975,6 +6992,12 @@ export interface TodoItem {
   restored?: boolean;
   /** parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them */
   not_deployed?: boolean;
+  /** with the reason queue_stopped: the messages that wait in the queue */
+  waiting?: number;
+  /** only for backlog */
+  backlog?: Subscription;
+  /** request_ids and a paused backlog: the period whose work the restored cluster does not know */
+  lost?: TodoPeriod;
   /** only for position_reset */
   position?: PositionReset;
   /** approval, parked_run, failed_runs and paused: up to 20 of the runs */
@@ -7001,6 +7024,12 @@ export interface TodoItem {
   withheld?: IntegrationWithheldRemoval;
   /** only for unconfirmed_keys */
   unconfirmed?: IntegrationUnconfirmedKeys;
+}
+
+/** TodoPeriod is the time between a backup and its restore. */
+export interface TodoPeriod {
+  from: string;
+  to: string;
 }
 
 /** TodoSetting is a field of the definition that is the item's subject. */
@@ -7316,6 +7345,7 @@ export const CauseCode = {
   PositionReset: "position_reset",
   JobFailures: "job_failures",
   ChangedInput: "changed_input",
+  RestoredBacklog: "restored_backlog",
   RestoredRun: "restored_run",
   RestoredSchedule: "restored_schedule",
   Throttled: "throttled",
