@@ -277,7 +277,7 @@ func (n *Node) openEngines() (err error) {
 		Log:               n.log,
 		Admit:             func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) },
 		AdmitIntegrations: func(ctx context.Context, level int) error { return n.features().AdmitIntegrations(ctx, level) },
-		Check:             n.checkTools,
+		Check:             n.checkDeployment,
 		Seal:              n.sealer.Seal,
 		Changed:           n.changed,
 		Peers:             n.distribution,

@@ -134,6 +134,7 @@ func (c *cluster) restore(file string, flags ...string) {
 	// A backup does not contain the settings of a host.
 	first.Env = []string{"SIGNALBOX_GOSSIP=" + host + ":7946", "SIGNALBOX_ANNOUNCE=false", "SIGNALBOX_FILE_ROOTS=" + c.files}
 	c.start(first)
+	must(c.t, c.command(first, "restored", "deliver", "--all"))
 	c.fleet.Join(c.fleet.Token(client.CreateJoinToken{Uses: 2}), c.fleet.Boxes[1:]...)
 	c.start(c.others(first)...)
 	await(c.t, "the restored cluster to form", c.healthy)

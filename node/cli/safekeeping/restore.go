@@ -35,6 +35,7 @@ type restored struct {
 	FloatingAddress string `json:"floating_address,omitempty"` // of the old cluster; not set on this node
 	Paused          bool   `json:"paused"`
 	PausedRuns      int64  `json:"paused_workflow_runs,omitempty"`
+	HeldBacklogs    int    `json:"held_backlogs,omitempty"`
 
 	SignIns          []string                    `json:"sign_ins,omitempty"` // security definitions that a test copy must authorize again
 	Databases        []recovery.RestoredDatabase `json:"databases,omitempty"`
@@ -70,7 +71,10 @@ Never run the old nodes and the restored node as the same cluster: they would
 accept changes and process work independently. Shut down the old nodes
 permanently before starting this one.
 
-Without --paused, the node delivers its backlog, runs jobs and consumes files
+A channel with a restored backlog delivers nothing until you decide on it with
+"signalbox restored", because the original may have delivered it.
+
+Without --paused, the node runs jobs and consumes messages and files
 as soon as it starts. With --paused, it contacts no other system until you run
 "signalbox resume"; always use it for a test copy. To reach a site through its
 relay meanwhile, add --start-tunnels.`
@@ -124,7 +128,8 @@ func (a *app) showRestored(done recovery.Restored, startTunnels bool) error {
 		Dir: done.Config.Dir, Node: done.Config.Name, Cluster: done.Config.Cluster, Revision: done.Backup.Revision,
 		MadeAt: done.Backup.MadeAt, Config: filepath.Join(done.Config.Dir, config.FileName), CA: done.CA, CASHA256: done.Backup.CA,
 		Missing: client.NewMissing(done.Missing), KeyValues: done.KeyValues, FloatingAddress: done.FloatingAddress, Paused: done.Paused,
-		PausedRuns: done.PausedRuns, SignIns: done.SignIns, Databases: done.Databases, OmittedDatabases: done.Backup.OmittedDatabases,
+		PausedRuns: done.PausedRuns, HeldBacklogs: done.HeldBacklogs,
+		SignIns: done.SignIns, Databases: done.Databases, OmittedDatabases: done.Backup.OmittedDatabases,
 	}
 	if dsn, err := odb.ParseDSN(done.Config.ODB); err == nil {
 		r.ODB = dsn.Where()
@@ -162,6 +167,10 @@ func (a *app) showRestored(done recovery.Restored, startTunnels bool) error {
 		}
 		if r.PausedRuns > 0 {
 			o.Line("%s", done.PausedRunsNote())
+			o.Line("")
+		}
+		if r.HeldBacklogs > 0 {
+			o.Line("%s", recovery.HeldBacklogsNote(r.HeldBacklogs))
 			o.Line("")
 		}
 		if r.Paused {
