@@ -22,8 +22,10 @@ type comparedField struct {
 	// IfEmpty are the fields of the record that decide whether an empty value is absent, null or empty text.
 	IfEmpty []comparedField `json:"ifEmpty"`
 
-	convert  convert.Function
-	isNumber bool
+	member    string // the first name in Path, if it starts with one
+	convert   convert.Function
+	mark      byte              // the decimal mark, if it is a number
+	converted map[string]string // by the JSON of a value; dates repeat, and are slow to parse
 }
 
 // comparedFields selects and normalizes the values of a row.
@@ -38,10 +40,7 @@ type comparedFields struct {
 	members   []jsonMember // of the current record
 }
 
-type jsonMember struct {
-	name  string
-	value gjson.Result
-}
+type jsonMember struct{ name, raw string }
 
 // comparedFieldsOf parses the argument `fields` of records.digest: a JSON array of the key's names, the listed ones, and
 // optionally the compared fields. Without those it returns nil.
@@ -57,6 +56,10 @@ func comparedFieldsOf(spec string) (*comparedFields, error) {
 	for i := range c.fields {
 		f := &c.fields[i]
 		c.hasRecord = c.hasRecord || len(f.IfEmpty) > 0
+		for j := range f.IfEmpty {
+			f.IfEmpty[j].noteMember()
+		}
+		f.noteMember()
 		if f.Converter == nil {
 			continue
 		}
@@ -64,9 +67,48 @@ func comparedFieldsOf(spec string) (*comparedFields, error) {
 		if f.convert, err = convert.New(string(f.Converter)); err != nil {
 			return nil, err
 		}
-		f.isNumber = gjson.GetBytes(f.Converter, "name").Str == "toDecimal"
+		switch {
+		case gjson.GetBytes(f.Converter, "name").Str != "toDecimal":
+			f.converted = map[string]string{}
+		case gjson.GetBytes(f.Converter, "options.decimal").Str == "comma":
+			f.mark = ','
+		default:
+			f.mark = '.'
+		}
 	}
 	return c, nil
+}
+
+func (f *comparedField) noteMember() {
+	if len(f.Path) > 0 {
+		f.member, _ = f.Path[0].(string)
+	}
+}
+
+// unescaped returns the text of a JSON string that has no escapes.
+func unescaped(raw string) (text string, ok bool) {
+	if len(raw) < 2 || raw[0] != '"' || strings.IndexByte(raw, '\\') >= 0 {
+		return "", false
+	}
+	return raw[1 : len(raw)-1], true
+}
+
+// readMembers avoids gjson, which would take longer than the digest.
+func (c *comparedFields) readMembers(record string) {
+	c.members = c.members[:0]
+	if !strings.HasPrefix(record, "{") {
+		return
+	}
+	for i := skipSeparators(record, 1); !isClosed(record, i); {
+		quoted, start := nameAt(record, i)
+		name, ok := unescaped(quoted)
+		if !ok {
+			name = gjson.Parse(quoted).Str
+		}
+		end := valueEnd(record, start)
+		c.members = append(c.members, jsonMember{name, record[start:end]})
+		i = skipSeparators(record, end)
+	}
 }
 
 // appendColumns appends the fields, and returns the columns that they do not cover.
@@ -80,10 +122,7 @@ func (c *comparedFields) appendColumns(out []byte, columns []gjson.Result) (_ []
 	case c.hasRecord:
 		record, columns = columns[last], columns[:last]
 	}
-	c.members = c.members[:0]
-	for name, value := range record.ForEach {
-		c.members = append(c.members, jsonMember{name.Str, value})
-	}
+	c.readMembers(record.Raw)
 	for i := range c.fields {
 		f := &c.fields[i]
 		var hasEmpty bool
@@ -139,30 +178,35 @@ func segmentsOf(message gjson.Result, segment string) iter.Seq2[int, gjson.Resul
 	}
 }
 
+func (c *comparedFields) appendSegments(out []byte, f *comparedField, message gjson.Result) []byte {
+	for position, value := range segmentsOf(message, f.Segment) {
+		if f.Ordered {
+			out = binary.AppendUvarint(append(out, 'p'), uint64(position)) //nolint:gosec // it is not negative
+		}
+		out, _ = c.appendValue(out, f, value)
+	}
+	return append(out, ')')
+}
+
 // appendField appends the values of a field in the current record, and reports whether any is empty.
 func (c *comparedFields) appendField(out []byte, f *comparedField, record gjson.Result) (_ []byte, hasEmpty bool) {
 	if f.Segment != "" {
-		for position, value := range segmentsOf(record, f.Segment) {
-			if f.Ordered {
-				out = binary.AppendUvarint(append(out, 'p'), uint64(position)) //nolint:gosec // it is not negative
-			}
-			out, _ = c.appendValue(out, f, value)
-		}
-		return append(out, ')'), false
+		return c.appendSegments(out, f, record), false
 	}
-	if len(f.Path) == 0 || f.Path[0] == eachElement || !record.IsObject() {
+	if f.member == "" || len(c.members) == 0 {
 		return c.appendAt(out, f, record, f.Path)
 	}
-	for i := range c.members {
-		if m := &c.members[i]; f.Path[0] == m.name {
-			return c.appendAt(out, f, m.value, f.Path[1:])
+	for _, m := range c.members {
+		if m.name != f.member {
+			continue
 		}
+		if text, ok := unescaped(m.raw); ok && len(f.Path) == 1 && !f.Exact {
+			return f.appendScalar(out, text, m.raw)
+		}
+		return c.appendAt(out, f, gjson.Parse(m.raw), f.Path[1:])
 	}
 	return c.appendValue(out, f, gjson.Result{})
 }
-
-// eachElement is the 0 in a decoded path.
-const eachElement = 0.0
 
 // appendAt appends the values at a path. Where the value has another shape than the path, it counts as a whole.
 func (c *comparedFields) appendAt(out []byte, f *comparedField, value gjson.Result, path []any) (_ []byte, hasEmpty bool) {
@@ -210,17 +254,52 @@ func (c *comparedFields) appendValue(out []byte, f *comparedField, value gjson.R
 	case value.Type == gjson.JSON, f.Exact:
 		return append(c.canonical.appendValue(append(out, 'j'), value.Raw), 0), len(f.IfEmpty) > 0 && isEmptyValue(value)
 	}
-	text := strings.TrimSpace(scalarText(value))
+	return f.appendScalar(out, scalarText(value), value.Raw)
+}
+
+// appendScalar appends a single value, which has this text and this JSON.
+func (f *comparedField) appendScalar(out []byte, text, raw string) (_ []byte, isEmpty bool) {
+	text = strings.TrimSpace(text)
 	if f.convert == nil || text == "" {
 		return appendText(append(out, 't'), text), text == ""
 	}
-	converted, err := f.convert(argumentOf(value))
-	if err != nil { // a later part rejects it
-		return appendText(append(out, 't'), text), false
+	if f.mark != 0 && isPlainNumber(text, f.mark) {
+		return appendNumber(out, text, f.mark), false
 	}
-	text = converted.Text
-	if f.isNumber && strings.Contains(text, ".") {
-		text = strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
+	plain, known := f.converted[raw]
+	if !known {
+		converted, err := f.convert(argumentOf(gjson.Parse(raw)))
+		if err != nil { // a later part rejects it
+			return appendText(append(out, 't'), text), false
+		}
+		plain = converted.Text
 	}
-	return appendText(append(out, 'v'), text), false
+	if f.mark != 0 {
+		return appendNumber(out, plain, '.'), false
+	}
+	f.converted[raw] = plain
+	return appendText(append(out, 'v'), plain), false
+}
+
+// isPlainNumber reports whether text has only digits, without a leading zero, and at most one decimal mark among them.
+func isPlainNumber(text string, mark byte) bool {
+	whole := len(text)
+	for i := range len(text) {
+		isMark := text[i] == mark && whole == len(text) && i < len(text)-1
+		if isMark {
+			whole = i
+		} else if text[i] < '0' || text[i] > '9' {
+			return false
+		}
+	}
+	return whole == 1 || whole > 1 && text[0] != '0'
+}
+
+// appendNumber omits the decimal mark, and the zeros at the end of the fraction.
+func appendNumber(out []byte, text string, mark byte) []byte {
+	whole, fraction := text, ""
+	if i := strings.IndexByte(text, mark); i >= 0 {
+		whole, fraction = text[:i], strings.TrimRight(text[i+1:], "0")
+	}
+	return appendText(appendText(append(out, 'd'), whole), fraction)
 }

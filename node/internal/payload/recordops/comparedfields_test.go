@@ -1,0 +1,58 @@
+package recordops
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"github.com/tidwall/gjson"
+)
+
+func TestComparedFields(t *testing.T) {
+	const (
+		text    = `[],[{"path":["a"]}]`
+		exact   = `[],[{"path":["a"],"exact":true}]`
+		point   = `[],[{"path":["a"],"converter":{"name":"toDecimal","options":{}}}]`
+		comma   = `[],[{"path":["a"],"converter":{"name":"toDecimal","options":{"decimal":"comma"}}}]`
+		date    = `[],[{"path":["a"],"converter":{"name":"toDate","options":{"read":"dd.MM.yyyy"}}}]`
+		nested  = `[],[{"path":["a",0,"b"]}]`
+		listed  = `["a"],[{"converter":{"name":"toDecimal","options":{}},"ifEmpty":[{"path":["a"]}]}]`
+		derived = `[],[{"path":["$a"],"ifEmpty":[{"path":["a"]}]}]`
+	)
+	for name, c := range map[string]struct {
+		fields, a, b string
+		equal        bool
+	}{
+		"other field":         {text, `{"a":"x","b":1}`, `{"b":{"a":2},"a":" x"}`, true},
+		"escapes":             {text, `{"a":"x"}`, `{"\u0061":"x\t"}`, true},
+		"number as text":      {text, `{"a":7}`, `{"a":"7"}`, true},
+		"zeros of text":       {text, `{"a":"7.0"}`, `{"a":"7"}`, false},
+		"absent and empty":    {text, `{}`, `{"a":""}`, false},
+		"null and empty":      {text, `{"a":null}`, `{"a":""}`, false},
+		"exact":               {exact, `{"a":"x"}`, `{"a":"x "}`, false},
+		"fraction":            {point, `{"a":"12.50"}`, `{"a":12.5}`, true},
+		"sign":                {point, `{"a":"+12.0"}`, `{"a":"12"}`, true},
+		"negative":            {point, `{"a":"-1.50"}`, `{"a":"1.5"}`, false},
+		"zeros of an integer": {point, `{"a":"100"}`, `{"a":"10"}`, false},
+		"place of the mark":   {point, `{"a":"1.25"}`, `{"a":"12.5"}`, false},
+		"comma":               {comma, `{"a":"1.250,50"}`, `{"a":"1250,5"}`, true},
+		"thousands":           {comma, `{"a":"1.250"}`, `{"a":"1,250"}`, false},
+		"date":                {date, `{"a":"02.01.2027"}`, `{"a":"2027-01-02"}`, true},
+		"other date":          {date, `{"a":"02.01.2027"}`, `{"a":"2027-02-01"}`, false},
+		"single element":      {nested, `{"a":{"b":1,"c":1}}`, `{"a":[{"b":1}]}`, true},
+		"order of a list":     {nested, `{"a":[{"b":1},{"b":2}]}`, `{"a":[{"b":2},{"b":1}]}`, false},
+		"listed":              {listed, `"1.0",null`, `1,null`, true},
+		"listed null":         {listed, `null,{}`, `null,{"a":null}`, false},
+		"input of a field":    {derived, `{"a":""}`, `{"a":null}`, false},
+	} {
+		args := fmt.Sprintf(`{"fields":%q,"keys":1,"rows":[["k",%s],["k",%s]]}`, `[["k"],`+c.fields+`]`, c.a, c.b)
+		result, err := new(session).digest(gjson.Parse(args))
+		out, ok := result.(digested)
+		if err != nil || !ok {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if equal := bytes.Equal(out.Digests[:2*digestSize], out.Digests[2*digestSize:]); equal != c.equal {
+			t.Errorf("%s: equal is %t; want %t", name, equal, c.equal)
+		}
+	}
+}
