@@ -277,7 +277,7 @@
       meaning: The [address guard](../operations/security.md#address-guard) blocked the destination. If it is legitimate, add its network to the connection's `allow` field.
     - code: file_failed
       status: [500, 400, 403, 410]
-      meaning: A file operation failed. `details.reason` is `not_found`, `exists`, `not_allowed` or `failed`. A file channel records status 403 if the node has no permission to read an incoming file, 400 if a changed HL7 file has unresolved skipped messages or a rehearsed channel would not pick up the file, and 410 if the file disappeared before it was read completely.
+      meaning: A file operation failed. `details.reason` is `not_found`, `exists`, `not_allowed` or `failed`. A file channel records status 403 if the node has no permission to read an incoming file, 400 if a changed HL7 file has unresolved skipped messages, a file [may be a copy of an interrupted one](../guides/files.md#copied-folders) or a rehearsed channel would not pick up the file, and 410 if the file disappeared before it was read completely.
     - code: outgoing_down
       status: [503]
       meaning: The operation was not attempted, for example because the connection is disabled, its circuit breaker is open or the node is stopping. It is safe to retry.
@@ -628,6 +628,7 @@
     - code: invalid_record
       meaning: An integration has rejected its input as a whole.
     - code: held_back
+      status: [422]
       meaning: A resend has held back [outdated records](records.md#outdated-records), or a request whose [identical copy](records.md#retries-by-the-sender) was delivered. Discard the message, or resend it with `--overwrite-newer`.
     - code: replica_merged
       meaning: The [cause](causes.md) of the finding that a returning node's replica was merged.

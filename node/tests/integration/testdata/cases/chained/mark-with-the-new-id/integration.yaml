@@ -3,7 +3,6 @@ name: accounts
 source:
   job: {}
   query: {connection: db, sql: 'SELECT id, company, person, age FROM leads WHERE crm IS NULL ORDER BY id'}
-order: listed
 targets:
   - name: account
     connection: api

@@ -3,7 +3,6 @@ name: accounts
 source:
   channel: {transport: file, connection: inbox}
   format: csv
-order: listed
 targets:
   - name: firm
     connection: api

@@ -3,7 +3,6 @@ name: stock
 source:
   channel: {transport: file, connection: inbox}
   format: csv
-order: listed
 steps:
   - changed: {key: [sku], compare: [qty]}
 targets:

@@ -3,7 +3,6 @@ name: stock
 source:
   channel: {transport: file, connection: inbox}
   format: json
-order: listed
 steps:
   - filter: {field: sku, is: not_equal, value: other}
   - changed: {key: [sku], compare: [qty]}

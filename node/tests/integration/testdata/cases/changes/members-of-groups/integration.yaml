@@ -3,7 +3,6 @@ name: stock
 source:
   channel: {transport: file, connection: inbox}
   format: csv
-order: listed
 steps:
   - changed: {key: [sku, $meta.line], compare: [qty]}
   - group: {by: [sku], totals: [{name: sum, op: sum, from: qty}]}

@@ -3,7 +3,6 @@ name: stock
 source:
   channel: {transport: file, connection: inbox}
   format: csv
-order: listed
 steps:
   - group: {by: [sku], totals: [{name: sum, op: sum, from: qty}]}
   - changed: {key: [sku], compare: [$sum]}

@@ -7,7 +7,6 @@ source:
   decimal: point
   fields: [{path: sku}, {path: price, type: decimal}]
 on_invalid: fail
-order: listed
 targets:
   - name: file
     connection: out

@@ -4,7 +4,6 @@ source:
   job: {}
   query: {connection: db, sql: 'SELECT id, item FROM orders WHERE done = 0 ORDER BY id'}
 keys: {order: id}
-order: listed
 targets:
   - name: mark
     connection: db

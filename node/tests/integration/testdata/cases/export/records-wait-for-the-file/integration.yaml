@@ -3,7 +3,6 @@ name: archive
 source:
   channel: {transport: file, connection: inbox}
   format: csv
-order: listed
 targets:
   - name: file
     connection: out

@@ -5,7 +5,6 @@ source:
   format: csv
 steps:
   - group: {by: [shop], totals: [{name: count, op: count}]}
-order: listed
 targets:
   - name: file
     connection: out

@@ -5,7 +5,6 @@ source:
   format: csv
 steps:
   - group: {by: [owner], totals: [{name: count, op: count}]}
-order: listed
 targets:
   - name: mail
     connection: mail

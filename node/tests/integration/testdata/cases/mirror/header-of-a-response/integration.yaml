@@ -21,4 +21,3 @@ targets:
     connection: api
     http: {method: POST, path: '/{sku}{line}/{note}'}
     fields: [{to: params.sku, value: sku}, {to: params.line, value: line}, {to: params.note, value: note}]
-order: listed

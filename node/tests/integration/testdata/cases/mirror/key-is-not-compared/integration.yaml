@@ -12,4 +12,3 @@ targets:
     fields:
       - {to: sku, value: sku, type: integer}
       - {to: qty, value: qty, type: integer}
-order: listed

@@ -12,4 +12,3 @@ targets:
       - {to: qty, value: qty, type: integer}
       - {to: code, value: code}
       - {to: at, value: at, type: datetime}
-order: listed

@@ -11,4 +11,3 @@ targets:
       - {to: sku, value: sku, type: integer}
       - {to: qty, value: qty, type: integer}
   - {name: api, connection: api, http: {method: POST, path: '/{sku}'}, fields: [{to: params.sku, value: sku}]}
-order: listed

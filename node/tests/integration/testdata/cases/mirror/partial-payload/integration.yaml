@@ -10,4 +10,3 @@ targets:
     sql: {driver: sqlite, table: mirrored, mode: mirror, key: [sku], max_removed: 100}
     fields:
       - {to: sku, value: sku, type: integer}
-order: listed

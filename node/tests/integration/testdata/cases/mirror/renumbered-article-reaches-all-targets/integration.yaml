@@ -16,4 +16,3 @@ targets:
   - {name: after, connection: api, http: {method: POST, path: /after}, fields: [{to: json.sku, value: sku}]}
   - {name: list, connection: out, file: {name: 'list-{$meta.file}', format: csv, for: program}, fields: [{to: sku, value: sku}]}
   - {name: last, connection: api, http: {method: POST, path: /last}, fields: [{to: json.sku, value: sku}]}
-order: listed

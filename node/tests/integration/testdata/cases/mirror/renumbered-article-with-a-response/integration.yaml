@@ -12,4 +12,3 @@ targets:
       - {to: sku, value: sku}
       - {to: ean, value: ean}
       - {to: remote, value: $created.id}
-order: listed

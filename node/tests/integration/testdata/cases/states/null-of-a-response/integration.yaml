@@ -3,7 +3,6 @@ name: states
 source:
   channel: {transport: file, connection: inbox}
   format: csv
-order: listed
 targets:
   - name: shop
     connection: api
