@@ -3368,7 +3368,7 @@ export interface RescueRisk {
 /** OnceRecord is the record of a ctx.once operation, or of a device write or workflow step whose outcome is unknown. */
 export interface OnceRecord {
   key: string;
-  /** once, write, mail, hl7 or step */
+  /** once, write, mail, hl7, commit or step */
   kind: string;
   /** running, done or lost (the outcome is unknown) */
   state: string;
@@ -3384,9 +3384,9 @@ export interface OnceRecord {
   cid?: string;
   /** the last connection on which the operation may have had an effect, if known */
   connection?: string;
-  /** the address of a device write */
+  /** the address of a device write, or the tables of a commit */
   target?: string;
-  /** the value of a device write; may be truncated. It requires messages.read_role */
+  /** the value of a device write, or the first row of a commit; may be truncated. It requires messages.read_role */
   value?: string;
   /** why the value is absent: role, settings (messages.content or messages.redact) or key (it cannot be decrypted, nor can the business keys) */
   withheld?: string;
@@ -7444,6 +7444,9 @@ export const CauseCode = {
   FieldCount: "field_count",
   ResponseError: "response_error",
   ResponseField: "response_field",
+  CommitUnconfirmed: "commit_unconfirmed",
+  RowsRemain: "rows_remain",
+  CommitNotAwaited: "commit_not_awaited",
   MailQuota: "mail_quota",
   MailSessions: "mail_sessions",
   MailSender: "mail_sender",
