@@ -181,7 +181,7 @@ func guardRemainingRows(s *site, db database) {
 	s.drop("1.xml", `<invoice no="R1" currency="EUR"><line><sku>A</sku><qty>1</qty></line><line><sku>B</sku><qty>9</qty></line></invoice>`)
 	s.equal("cause", s.unknownCommit(1).Cause.Code, "rows_remain")
 	s.exec(db, "ALTER TABLE details DROP CONSTRAINT small")
-	out, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{s.deadLetter()}})
+	out, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{s.deadLetter()}, Key: "undecided"})
 	if err != nil || len(out.Items) != 1 || out.Items[0].Status != http.StatusFailedDependency {
 		s.t.Fatalf("an undecided resend returned %+v, %v", out, err)
 	}
