@@ -74,9 +74,11 @@ type world struct {
 	rows, pending, requests []string
 	keys                    map[string]bool
 
-	crashIn   int // operations until the node dies; negative means never
-	crashed   bool
-	committed bool // the last operation was sql.commit
+	crashIn int // operations until the node dies; negative means never
+	crashed bool
+
+	intent    gjson.Result // of a transaction without a stored result
+	committed bool         // that transaction has taken effect
 }
 
 func newWorld(t *testing.T) *world {
@@ -84,15 +86,11 @@ func newWorld(t *testing.T) *world {
 	w, ops := &world{}, recordops.Operations(t.TempDir())
 	for name := range strings.FieldsSeq("integration.begin integration.marked integration.commit sql.begin sql.execMany sql.commit sql.rollback file.stat") {
 		ops[name] = func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
-			// A crash between a table's commit and its mark repeats that batch, which is documented.
-			if !strings.Contains(string(raw), `"marks":[{`) || !w.committed {
-				w.crashIn--
-				w.crashed = w.crashed || w.crashIn == 0
-			}
+			w.crashIn--
+			w.crashed = w.crashed || w.crashIn == 0
 			if w.crashed {
 				return nil, errors.New("crashed")
 			}
-			w.committed = name == "sql.commit"
 			return w.operate(name, gjson.Parse(string(raw))), nil
 		}
 	}
@@ -110,6 +108,7 @@ func (w *world) reset() {
 func (w *world) operate(name string, args gjson.Result) any {
 	switch name {
 	case "integration.begin":
+		w.endIntent(w.committed) // an operator has checked the table
 		return map[string]any{"run": w.run, "time": "2027-03-01T00:00:00Z", "resumed": len(w.marks) > 0, "resend": w.resend, "targets": w.targets[w.run]}
 	case "integration.marked":
 		found := []int{}
@@ -128,7 +127,7 @@ func (w *world) operate(name string, args gjson.Result) any {
 			w.pending = append(w.pending, key.Str)
 		}
 	case "sql.commit":
-		w.rows = append(w.rows, w.pending...)
+		w.rows, w.committed = append(w.rows, w.pending...), true
 	case "file.stat":
 		if request := gjson.Parse(args.Get("path").Str); !w.keys[request.Get("key").Str] {
 			w.keys[request.Get("key").Str], w.requests = true, append(w.requests, request.Get("result").Raw)
@@ -139,6 +138,25 @@ func (w *world) operate(name string, args gjson.Result) any {
 
 func (w *world) commit(args gjson.Result) {
 	w.commits = append(w.commits, args.Raw)
+	switch intent := args.Get("intent"); intent.Get("state").Str {
+	case "committed":
+		w.endIntent(true)
+	case "ended":
+		w.endIntent(false)
+	case "open":
+		w.intent, w.committed = intent, false
+	}
+	w.store(args)
+}
+
+func (w *world) endIntent(committed bool) {
+	if committed {
+		w.store(w.intent)
+	}
+	w.intent = gjson.Result{}
+}
+
+func (w *world) store(args gjson.Result) {
 	if targets := args.Get("targets"); targets.Exists() {
 		w.targets[w.run] = json.RawMessage(targets.Raw)
 	}

@@ -139,6 +139,12 @@ func (l *tableLoad) load(ctx context.Context, name string, values map[int]string
 	return append(l.log, fmt.Sprint(string(out), err))
 }
 
+// isCheckpoint reports whether an operation stores progress, other than an intent or the end of the run.
+func isCheckpoint(operation string) bool {
+	args, isCommit := strings.CutPrefix(operation, "integration.commit ")
+	return isCommit && gjson.Get(args, "intent.state").Str != "open" && !gjson.Get(args, "end").Exists()
+}
+
 func TestOverlapChangesNoOperation(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
@@ -170,6 +176,9 @@ func TestOverlapChangesNoOperation(t *testing.T) {
 		got := l.load(t.Context(), c.service, c.values)
 		if outcome := got[len(got)-1]; l.started == 0 || !strings.Contains(outcome, c.outcome) {
 			t.Errorf("%v: got %s after %d statements in the background", c, outcome, l.started)
+		}
+		if c.service == "two" { // with the overlap, the end of a batch also confirms its insert
+			want, got = slices.DeleteFunc(want, isCheckpoint), slices.DeleteFunc(got, isCheckpoint)
 		}
 		for i := range want {
 			if i == len(got) || got[i] != want[i] {

@@ -24,7 +24,7 @@ import (
 // ofEngine are the operations that the engine itself answers.
 var ofEngine = []string{"call.http", "call.job", "call.message", "call.settings", "call.user"}
 
-var ofLedger = []string{"integration.begin", "integration.marked", "integration.responses", "integration.commit", "integration.compare", "integration.remember", "integration.forget", "integration.forgetAbsent", "integration.noteRows", "integration.storeClaims", "integration.checkTable", "integration.mailed", "integration.hasUnknownMail", "integration.mirror", "integration.isTruncated", "integration.outdated", "integration.reopen", "integration.startWrite", "integration.awaitWrite", "integration.rehearsed"}
+var ofLedger = []string{"integration.begin", "integration.marked", "integration.responses", "integration.commit", "integration.compare", "integration.remember", "integration.forget", "integration.forgetAbsent", "integration.noteRows", "integration.storeClaims", "integration.checkTable", "integration.mailed", "integration.hasUnknownMail", "integration.mirror", "integration.isTruncated", "integration.outdated", "integration.reopen", "integration.awaitTurn", "integration.forgetQueued", "integration.sending", "integration.startWrite", "integration.awaitWrite", "integration.rehearsed"}
 
 var ofWorkflows = []string{"workflow.start", "workflow.signal", "workflow.read", "workflow.history"}
 
