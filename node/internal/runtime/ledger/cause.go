@@ -24,8 +24,6 @@ const causeTotalsRow = "totals_row"
 // causeTruncated rejects the last record of a file that lacks its usual line break.
 const causeTruncated = "truncated"
 
-var truncatedReason = regexp.MustCompile(`^the file may be truncated`)
-
 // The causes of a value that would be chosen silently.
 const (
 	causeFormula      = "formula"       // field, value
@@ -64,7 +62,7 @@ var reasonPatterns = []struct {
 	{causeKeyEmpty, regexp.MustCompile(`^the key for detecting changes is empty`)},
 	{causeMemoryFull, regexp.MustCompile(`^the integration remembers the maximum number of keys`)},
 	{causeTotalsRow, regexp.MustCompile(`^the row is the total of the rows above it`)},
-	{causeTruncated, truncatedReason},
+	{causeTruncated, regexp.MustCompile(`^the file may be truncated`)},
 	{causeHL7Rejected, regexp.MustCompile(`^[^":]+: the receiver rejected the message with (?P<code>\w+): (?P<text>.+)$`)},
 	{causeHL7Unacknowledged, regexp.MustCompile(`^[^":]+: the receiver did not acknowledge the message`)},
 	{base.CauseMailUnconfirmed, regexp.MustCompile(`^[^":]+: the server did not confirm the mail`)},

@@ -47,6 +47,7 @@ type rejection struct {
 	Reason    string          `json:"reason"`
 	Missing   []string        `json:"missing"`
 	Mail      string          `json:"mail"`
+	Truncated bool            `json:"truncated"` // it is, or contains, the last record of a text that may be cut
 	Origin    string          `json:"origin"`
 	Keys      keys            `json:"keys"`
 	Delivered []string        `json:"delivered"`

@@ -158,7 +158,7 @@ func (l *Ledger) settleEnds(ctx context.Context, a *attempt, e *ending) {
 		return
 	}
 	if e.Error != nil {
-		if !slices.ContainsFunc(e.Records, func(r rejection) bool { return truncatedReason.MatchString(r.Reason) }) {
+		if !slices.ContainsFunc(e.Records, func(r rejection) bool { return r.Truncated }) {
 			return
 		}
 		a.TruncationReported, a.dirty = true, true

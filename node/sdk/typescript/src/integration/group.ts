@@ -90,7 +90,7 @@ export class Grouping {
     for (let i = 0, count = 0, n = items.length; i < n; i++) {
       const item = items[i]!;
       const { line, source, record, problem = null } = item;
-      if (problem !== null && problem.stage === "source" && !item.isCut) throw unknownGroup(line, problem);
+      if (problem !== null && problem.stage === "source" && !problem.truncated) throw unknownGroup(line, problem);
       meta.line = line;
       try {
         const key: unknown[] = keys[i] ?? step.groupBy(record, meta as Meta);

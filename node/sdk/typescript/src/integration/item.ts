@@ -11,6 +11,8 @@ export interface Problem {
   missing?: readonly string[];
   /** The Message-ID of its incomplete mail. */
   mail?: string;
+  /** The end of the record may be missing. It still passes the steps that find its group. */
+  truncated?: boolean;
 }
 
 /** The response to a request. */
@@ -41,8 +43,6 @@ export interface Item {
   problem?: Problem;
   /** It is rejected as a totals row of its table, so it needs no key and belongs to no group. */
   isTotal?: boolean;
-  /** It is rejected because its end may be missing. It still passes the steps that find its group. */
-  isCut?: boolean;
   /** The digest of its key, in the source and in a table, if it is rejected because another key has that row. */
   collision?: string;
   /** A target whose mail is incomplete. It becomes the problem once the later targets have the record. */

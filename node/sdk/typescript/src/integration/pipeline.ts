@@ -164,7 +164,7 @@ export class Pipeline {
     const dropped = new Set<Item>();
     for (let i = from; i < to; i++) {
       // An invalid record passes the remaining steps too, because they may compute the key of its group.
-      const active = items.filter((item) => (item.problem?.stage !== "source" || item.isCut) && !dropped.has(item));
+      const active = items.filter((item) => (item.problem?.stage !== "source" || item.problem.truncated) && !dropped.has(item));
       this.announce(active, i);
       const passed = this.step(active, i, true);
       if (passed.length === active.length) continue;

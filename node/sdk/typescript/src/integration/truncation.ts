@@ -1,6 +1,5 @@
 // Rejects the last record of a file that may be cut within that line. A mirror asks instead.
-import { Invalid } from "./errors";
-import { type Item, problemOf } from "./item";
+import type { Item } from "./item";
 import { entryOf } from "./meta";
 import { isTruncated } from "./node";
 import type { Batch, RunInfo } from "./types";
@@ -13,6 +12,5 @@ export function rejectTruncated({ ctx }: RunInfo, { end, file, mayBeCut = false 
   // A mail can have several files, which only their names distinguish.
   const entry = ctx.job || ctx.message?.file ? entryOf(file ?? "") : file!;
   if (!isTruncated({ entry, terminated: end === "terminated", mayBeCut }) || last.problem) return;
-  last.problem = problemOf(new Invalid(reason), "source", last.line);
-  last.isCut = true;
+  last.problem = { stage: "source", line: last.line, reason, truncated: true };
 }
