@@ -146,6 +146,9 @@ func (c *caseSite) connectAll(pool *casePool) {
 	if c.folder.uses(c.t, "db2") {
 		specs["db2"] = specs["db"]
 	}
+	if c.folder.uses(c.t, "out2") {
+		specs["out2"] = settings{"type": "folder", "folder": settings{"root": c.out}}
+	}
 	for name := range c.spec.Connections {
 		if specs[name] == nil {
 			c.t.Fatalf("connections: the integration does not use %s, or it belongs under definitions", name)

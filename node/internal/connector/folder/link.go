@@ -61,6 +61,14 @@ func (l *link) open() (*os.Root, error) {
 	return folder, nil
 }
 
+// Location identifies the folder. It omits the data directory, which differs between nodes.
+func (l *link) Location() string {
+	if l.own {
+		return filepath.ToSlash(filepath.Join("files:", l.below))
+	}
+	return filepath.ToSlash(filepath.Join(l.root, l.below))
+}
+
 func (l *link) down(err error) error {
 	return &connector.Seen{Down: true, Err: &service.Error{
 		Code: service.CodeOutgoing, Status: http.StatusBadGateway, Cause: err,

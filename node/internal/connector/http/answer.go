@@ -39,6 +39,16 @@ type response struct {
 	unframed  bool       // only the closed connection has marked the end of Blob
 }
 
+// ownStatus returns the status for the original request. Only 307 and 308 pass that on unchanged.
+func (r response) ownStatus() int {
+	for _, step := range r.redirects {
+		if step.Status != http.StatusTemporaryRedirect && step.Status != http.StatusPermanentRedirect {
+			return step.Status
+		}
+	}
+	return r.Status
+}
+
 // read reads an answer up to the definition's limit; a larger one is an error.
 // The limit counts after unpacking, so that a small answer cannot become a large one.
 func (h *link) read(ctx context.Context, r *http.Response, into *service.Blobs) (response, error) {

@@ -189,6 +189,9 @@ func (h *link) failure(ctx context.Context, a attempt, sent, nameStep bool) erro
 			return &connector.Seen{Down: true, Err: known}
 		}
 	}
+	if a.answer.Status != 0 { // only the body has failed
+		details["response_status"] = a.answer.ownStatus()
+	}
 	var at string
 	if step := stepOf(a.err); step != "" {
 		details["step"] = string(step)
@@ -210,9 +213,6 @@ func (h *link) failure(ctx context.Context, a attempt, sent, nameStep bool) erro
 	case guard != nil:
 		return down(http.StatusInternalServerError, service.CodeNotAllow, at+guard.Error())
 	case errors.Is(a.err, errTooLarge):
-		if len(a.answer.redirects) == 0 { // otherwise it is the status of another request
-			details["response_status"] = a.answer.Status
-		}
 		return &connector.Seen{Err: h.fail(http.StatusBadGateway, service.CodeTooLarge, a.err.Error(), details)}
 	case errors.Is(a.err, errTooSlow):
 		return &connector.Seen{Down: true, Err: h.fail(http.StatusGatewayTimeout, service.CodeTimeout, fmt.Sprintf("%sno response within %s", at, h.spec.Timeout), details)}

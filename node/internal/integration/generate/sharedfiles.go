@@ -16,10 +16,13 @@ func (g *generator) checkSharedFile(t *target) (replaceable bool) {
 			isEarlier = false
 			continue
 		}
-		if other.File == nil || other.Connection != t.Connection {
+		if other.File == nil {
 			continue
 		}
-		replaceable = replaceable || other.File.IfExists == "replace"
+		replaceable = replaceable || other.File.IfExists == "replace" // another connection can have the same folder
+		if other.Connection != t.Connection {
+			continue
+		}
 		sameName := strings.EqualFold(other.File.Name, t.File.Name) && perRecord(other.File) == perRecord(t.File)
 		if isEarlier && sameName && t.File.IfExists != "rename" && !mayExclude(other, t.Target) {
 			g.fail(t.at+".file.name", "file_shared", "name", other.Name)

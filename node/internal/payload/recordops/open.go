@@ -149,19 +149,22 @@ func (s *session) open(ctx context.Context, a openArgs) (any, error) {
 			return nil, readError(err)
 		}
 	}
+	var opened struct {
+		Doubt string `json:"doubt,omitempty"` // an uncertain sign that a mirror's list is partial
+	}
 	if a.Mirror && len(a.Records) > 0 {
-		if err := input.requireComplete(ctx, a.Records); err != nil {
+		if opened.Doubt, err = input.requireComplete(ctx, a.Records); err != nil {
 			return nil, readError(err)
 		}
 	}
 	if a.CheckOnly {
-		return true, nil
+		return opened, nil
 	}
 	s.reader.close()
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx)) // reading outlasts this operation
 	s.reader = &reader{ids: s.ids, input: input, checksFooter: a.Sample, cancel: cancel, batches: make(chan json.RawMessage)}
 	go s.reader.run(ctx)
-	return true, nil
+	return opened, nil
 }
 
 func (s *session) stage(from io.Reader) (*io.SectionReader, func(), error) {

@@ -1,6 +1,7 @@
 package recordops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -12,8 +13,8 @@ import (
 )
 
 // requireComplete fails if the fields around the list at path say that it is partial. It examines the documents within
-// the first [verdict.MaxExamined] bytes, and leaves other faults of the content to the run.
-func (t tables) requireComplete(ctx context.Context, path []string) error {
+// the first [verdict.MaxExamined] bytes, and leaves other faults of the content to the run. It returns the first uncertain sign.
+func (t tables) requireComplete(ctx context.Context, path []string) (doubt string, err error) {
 	var text []byte
 	budget, format := verdict.MaxExamined, payload.FormatOf(t.options.Format).Format
 	format.Read = func(r io.Reader, _ records.Options) (_ records.Reader, err error) {
@@ -23,7 +24,7 @@ func (t tables) requireComplete(ctx context.Context, path []string) error {
 	t.options.Formats = append([]records.Format{format}, t.options.Formats...)
 	file, err := records.Open(ctx, t.source, t.options)
 	if err != nil {
-		return unlessInvalid(err)
+		return "", unlessInvalid(err)
 	}
 	defer file.Close()
 	expected := verdict.Expectation{Role: verdict.Input, Records: path}
@@ -35,13 +36,15 @@ func (t tables) requireComplete(ctx context.Context, path []string) error {
 		d, err := file.Next()
 		budget -= len(text)
 		if err != nil || budget < 0 {
-			return unlessInvalid(err)
+			return doubt, unlessInvalid(err)
 		}
 		if decoded, err := charset.UTF8(t.options.Charset, text); err == nil {
 			text = decoded
 		}
-		if v := verdict.Judge(verdict.Response{Body: text}, expected); v.Reason != "" {
-			return invalid("%v", inEntry(d, errors.New(v.Reason)))
+		v := verdict.Judge(verdict.Response{Body: text}, expected)
+		if v.Reason != "" {
+			return "", invalid("%v", inEntry(d, errors.New(v.Reason)))
 		}
+		doubt = cmp.Or(doubt, v.Doubt)
 	}
 }

@@ -41,3 +41,26 @@ func (v *envelope) doubt(r Response, page Page, isWhole bool) (string, Doubts) {
 	now.Change = cmp.Or(before.Change, v.change(page, true))
 	return cmp.Or(now.Flaw, now.Change, v.more(r, page)), now
 }
+
+// isBareCount reports whether a field is named only count, and is on the path to the records instead of in an object such as meta.
+func (v *envelope) isBareCount(f field) bool {
+	if f.name != "count" || f.path == nil {
+		return false
+	}
+	parent := f.path[:len(f.path)-1]
+	return len(parent) <= len(v.Records) && slices.Equal(parent, v.Records[:len(parent)])
+}
+
+// dropUncertainCount removes a bare count, which can count anything, unless it is the only total of a list with pages.
+// No setting lets a mirror accept a certain sign, so this one can only be a [Verdict.Doubt].
+func (v *envelope) dropUncertainCount() {
+	hasPages := v.Page != nil || v.link != "" || slices.ContainsFunc(v.fields, func(f field) bool {
+		return pageNumbers[f.name] || f.name == "limit" || f.name == "previous" || nextFields.MatchString(f.name)
+	})
+	hasOtherTotal := slices.ContainsFunc(v.fields, func(f field) bool {
+		return !v.isBareCount(f) && recordTotals.MatchString(f.name) && wordsOf(f.String()).has(wholeWords) && isInteger(f.value)
+	})
+	if !hasPages || hasOtherTotal {
+		v.fields = slices.DeleteFunc(v.fields, v.isBareCount)
+	}
+}

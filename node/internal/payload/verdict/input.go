@@ -26,6 +26,11 @@ func judgeInput(r Response, e Expectation) Verdict {
 	if !v.isPage() {
 		v.retainCertainSigns()
 	}
+	var doubt string
+	if e.Page == nil {
+		doubt = v.more(r, Page{})
+	}
+	v.dropUncertainCount()
 	sign := v.partialFlag()
 	if v.reportedError() != nil {
 		sign = "it reports an error in addition to its records"
@@ -33,10 +38,13 @@ func judgeInput(r Response, e Expectation) Verdict {
 	if e.Page == nil {
 		sign = cmp.Or(sign, v.more(r, Page{}))
 	}
-	if sign == "" {
-		return Verdict{State: Complete}
+	switch {
+	case sign != "":
+		return Verdict{State: Partial, Reason: "a mirror needs a complete list, but the input says that it is partial: " + sign + "; check the system that sends it"}
+	case doubt != "":
+		return Verdict{State: Partial, Doubt: doubt}
 	}
-	return Verdict{State: Partial, Reason: "a mirror needs a complete list, but the input says that it is partial: " + sign + "; check the system that sends it"}
+	return Verdict{State: Complete}
 }
 
 // isPage reports whether a document has a position in a list, or nothing but a generic list and the fields of a response.

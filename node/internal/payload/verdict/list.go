@@ -40,6 +40,9 @@ func judgeList(r Response, e Expectation, d document) Verdict {
 	certain := e
 	certain.Mirror = false
 	v := envelopeOf(r, certain, d)
+	if e.Mirror {
+		v.dropUncertainCount()
+	}
 	reported := v.reportedError()
 	switch {
 	case reported != nil && !v.hasData:

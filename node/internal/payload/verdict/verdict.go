@@ -31,6 +31,9 @@ type Response struct {
 	Redirects []Redirect        `json:"redirects"`
 	Body      []byte            `json:"-"` // of a download, up to [MaxExamined] bytes
 
+	// Unread is set if a target has only the status of its response.
+	Unread Unread `json:"unread"`
+
 	// Omitted is the number of records that the caller has removed from the list in Body, to avoid copying them.
 	Omitted int `json:"omitted"`
 
@@ -112,6 +115,8 @@ type Request struct {
 	OwnLogin      bool            `json:"ownLogin"`      // its Authorization header is not the connection's
 	AcceptErrors  bool            `json:"acceptErrors"`  // only the status counts
 	Unmet         bool            `json:"unmet"`         // the response does not meet the user's condition
+	HasCondition  bool            `json:"hasCondition"`  // the user has set one
+	IsReturned    bool            `json:"isReturned"`    // later targets use the response
 }
 
 // State is the outcome of a request.

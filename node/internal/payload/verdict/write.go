@@ -19,6 +19,9 @@ var recordIDs = namesOf("id uuid guid sku")
 
 // judgeWrite judges the response of a target.
 func judgeWrite(r Response, request Request) Verdict {
+	if r.Unread != "" {
+		return judgeUnread(r, request)
+	}
 	// Only 303 states that the request was processed. A 302 often leads to a login page.
 	changed := slices.IndexFunc(r.Redirects, func(step Redirect) bool { return !strings.EqualFold(step.Method, request.Method) })
 	switch {
@@ -52,6 +55,9 @@ func judgeResult(r Response, request Request) Verdict {
 	// After a 303, the body is that of another request.
 	seeOther := slices.ContainsFunc(r.Redirects, func(step Redirect) bool { return step.Status == http.StatusSeeOther })
 	isCreated := seeOther || r.Status == http.StatusCreated || r.Headers["location"] != ""
+	if seeOther && !request.AcceptErrors && endsAtSignIn(r) { // the sign-in may protect only the result
+		return inDoubt(request, "the API redirected the request to a sign-in page (check the credentials; if that is usual, set error_response to accept)", "")
+	}
 	body := resultOf(r.Body)
 	if !request.AcceptErrors && !seeOther {
 		if flaw := body.flaw(r.Headers); flaw != "" && !isCreated {
@@ -84,10 +90,17 @@ func reportedFailure(r Response, request Request, found report, isCreated bool) 
 
 // inDoubt rejects a record whose request may have had its effect.
 func inDoubt(request Request, reason, quote string) Verdict {
-	isIdempotent := slices.Contains([]string{http.MethodGet, http.MethodPut, http.MethodDelete}, strings.ToUpper(request.Method))
-	if isIdempotent {
+	if request.isIdempotent() {
 		return Verdict{State: Failed, Cause: Rejected, Reason: reason, Quote: quote}
 	}
+	return unconfirmed(reason, quote)
+}
+
+func (r Request) isIdempotent() bool {
+	return slices.Contains([]string{http.MethodGet, http.MethodPut, http.MethodDelete}, strings.ToUpper(r.Method))
+}
+
+func unconfirmed(reason, quote string) Verdict {
 	return Verdict{State: Failed, Cause: Unconfirmed, Reason: reason + "; check the remote system before you resend the record", Quote: quote}
 }
 

@@ -25,6 +25,8 @@ type description struct {
 	Folder      string `json:"folder,omitempty"` // of an SFTP connection, or SHARE/FOLDER of an SMB connection
 	Name        string `json:"name,omitempty"`   // if the arguments give an identifier instead
 
+	Location string `json:"location,omitempty"` // identifies the folder of a file connection
+
 	Security *credential `json:"security,omitempty"`
 
 	Signature *signature `json:"signature,omitempty"` // of the SOAP operation that the arguments name
@@ -53,6 +55,7 @@ type signatureProvider interface {
 func describe(spec *odb.OutgoingSpec) description {
 	d := description{Type: spec.Type, Driver: spec.Driver, Folder: spec.SFTP.Folder, ZatoForms: spec.ZatoForms, KeepSlashes: spec.KeepSlashes}
 	d.URL, _, _ = strings.Cut(spec.URL, "?")
+	d.Location = locationOf(spec)
 	if spec.Type == "smb" {
 		d.Folder = sharedFolder(spec.Settings)
 	}
@@ -117,6 +120,9 @@ func (m *Manager) opDescribe(_ context.Context, _ *service.Call, args json.RawMe
 		return nil, nil
 	}
 	d := c.description
+	if link, ok := c.link.(locator); ok {
+		d.Location = link.Location()
+	}
 	if link, ok := c.link.(signatureProvider); ok && on.Operation+on.Element+on.Type != "" {
 		d.Types = link.Types(on.Operation, on.Element, on.Type)
 		if input, output, ok := link.Signature(on.Operation); ok {

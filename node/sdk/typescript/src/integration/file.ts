@@ -3,7 +3,7 @@ import { shown } from "./confidential";
 import { Invalid } from "./errors";
 import { withSuffix } from "./filenames";
 import { withIntent } from "./intent";
-import { ledger } from "./node";
+import { ledger, locationOf } from "./node";
 import { consume, formatSettings, type Output, outputWriter, runFileName } from "./output";
 import { intentScope } from "./progress";
 import { detailsOf } from "./refusal";
@@ -12,7 +12,7 @@ import type { RunInfo, Writer } from "./types";
 /** The settings of a file target. */
 export interface FileOptions extends Output {
   connection: string;
-  /** Another target replaces files on this connection, so this one must reserve its names. */
+  /** Another target replaces files, possibly in the same folder, so this one must reserve its names. */
   reserve?: boolean;
 }
 
@@ -39,6 +39,7 @@ class Destination {
   readonly #files: FileConnection;
   /** With PGP or a job's source, a retry can have other bytes. It then recognizes its file by a stored digest. */
   readonly #varies: boolean;
+  #location: string | undefined;
 
   constructor(run: RunInfo, options: FileOptions) {
     this.#run = run;
@@ -80,7 +81,8 @@ class Destination {
   #reserve(path: string, key: string): boolean {
     const { records, target = key } = this.#run;
     const names = reserved.get(records) ?? new Set<string>();
-    const name = markOf(this.#options.connection, path.toLowerCase());
+    this.#location ??= locationOf(this.#options.connection);
+    const name = markOf(`${this.#location}/${path}`.toLowerCase());
     const ids = [name, markOf(name, target)];
     if (names.has(name) || ledger.marked({ scope, ids }).length === 1) return false;
     mark(...ids);

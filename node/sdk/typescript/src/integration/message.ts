@@ -8,6 +8,7 @@ import { judgeResponse } from "./node";
 import { type ColumnNotation, type NotationCheck, notationCheck } from "./notation";
 import { excludedBatch, excludesFile, excludesMessage, type Selection } from "./selection";
 import type { Batch, Data, RunInfo, Source } from "./types";
+import { noteDoubt } from "./verdict";
 
 /** How a message is split into records. The settings are those of `source` in integration.yaml. */
 export interface MessageOptions {
@@ -76,8 +77,9 @@ function select(run: RunInfo, document: Data, { records = [], format }: MessageO
 /** Fails if the parsed input of a mirror says that its list is partial. The node checks a blob when it opens it. */
 function requireComplete(run: RunInfo, json: Data, { records = [] }: MessageOptions): void {
   if (!run.mirrors || records.length === 0) return;
-  const { reason } = judgeResponse({ json }, { role: "input", records });
+  const { reason, doubt } = judgeResponse({ json }, { role: "input", records });
   if (reason !== undefined) throw new Invalid(reason);
+  noteDoubt(run, doubt);
 }
 
 /** `file` is the name of an entry or an attachment. */
@@ -104,7 +106,8 @@ function* read(run: RunInfo, blob: Blob, options: MessageOptions): Iterable<Batc
     yield { records: [{ content: blob, size: blob.size }], ...named };
     return;
   }
-  run.records.open({ ...inputOf(blob, options), sample: run.preview, mirror: run.mirrors });
+  const { doubt } = run.records.open({ ...inputOf(blob, options), sample: run.preview, mirror: run.mirrors });
+  noteDoubt(run, doubt);
   const attachment = options.attachments ? blob.name : undefined;
   let count = 0;
   for (let batch = run.records.next(); batch !== null; batch = run.records.next()) {

@@ -78,6 +78,15 @@ export const wasMailed = (messageID: string): boolean => host("integration.maile
 /** Reports whether a mail of this integration on a connection has an unknown outcome. */
 export const hasUnknownMail = (connection: string): boolean => host("integration.hasUnknownMail", { connection }) === true;
 
+/** Returns a path that is equal for all connections to one folder. A package's test has only the connection's name. */
+export function locationOf(connection: string): string {
+  try {
+    return (host("outgoing.describe", { connection }) as { location?: string } | null)?.location ?? connection;
+  } catch {
+    return connection;
+  }
+}
+
 /** A preview and a package's test lack these operations, and must not wait. */
 function report(op: string, args: object): boolean {
   try {
@@ -131,8 +140,8 @@ export interface GroupBatch {
 export class Records {
   readonly #session = host("records.start", {});
 
-  open(args: object): void {
-    host("records.open", { session: this.#session, args });
+  open(args: object): { doubt?: string } {
+    return host("records.open", { session: this.#session, args }) as { doubt?: string };
   }
 
   next(): (Batch & { columns?: string[] }) | null {

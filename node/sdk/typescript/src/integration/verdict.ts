@@ -3,6 +3,7 @@ import { type HttpResponse, ServiceError } from "@signalbox/sdk";
 import { shown } from "./confidential";
 import { Invalid, Unconfirmed } from "./errors";
 import { judgeResponse, reportRejectedLogin, reportThrottling } from "./node";
+import { detailsOf } from "./refusal";
 import type { Data, RunInfo } from "./types";
 
 /** The delay before the next attempt after a throttled request whose response names none, in seconds. */
@@ -20,7 +21,7 @@ export interface Progress {
 }
 
 /** A response, with its body in one form. `omitted` is the number of records that were removed from `json`. */
-export type Judged = { [Field in Exclude<keyof HttpResponse, "ok" | "xml">]?: HttpResponse[Field] | undefined } & { omitted?: number };
+export type Judged = { [Field in Exclude<keyof HttpResponse, "ok" | "xml">]?: HttpResponse[Field] | undefined } & { omitted?: number; unread?: "too_large" | "interrupted" };
 
 /** See Expectation in Go. */
 export interface Expectation {
@@ -31,7 +32,10 @@ export interface Expectation {
   page?: { numbered: boolean; knowsNext: boolean; skips: boolean; read: Progress };
   match?: { fields: readonly string[] | undefined; first: boolean };
   file?: { format: string; path: string; extensions: readonly string[] | undefined; unpacked: boolean; fixedLength: boolean };
-  request?: { method?: string; sent?: Data; namesResource?: boolean; ownLogin?: boolean; acceptErrors: boolean; unmet?: boolean };
+  request?: {
+    method?: string | undefined; sent?: Data; namesResource?: boolean; ownLogin?: boolean; acceptErrors: boolean; unmet?: boolean;
+    hasCondition?: boolean; isReturned?: boolean;
+  };
 }
 
 /** See Verdict in Go. */
@@ -73,6 +77,14 @@ export function judge(connection: string, response: Judged, expected: Expectatio
   const error = errorOf(connection, verdict);
   if (verdict.repeatable) repeatable.set(error, verdict);
   throw error;
+}
+
+/** Returns if a target's request counts as delivered although it has failed with `error`, and throws otherwise. */
+export function judgeUnread(connection: string, error: unknown, request: NonNullable<Expectation["request"]>): void {
+  const { response_status: status } = detailsOf(error);
+  if (status === undefined) throw error;
+  const verdict = judgeResponse({ status, unread: ServiceError.is(error, "too_large") ? "too_large" : "interrupted" }, { role: "target", request });
+  if (verdict.reason !== undefined) throw verdict.cause === undefined ? error : errorOf(connection, verdict);
 }
 
 /** Passes the doubt about the last response of a source to the run's mirrors. */

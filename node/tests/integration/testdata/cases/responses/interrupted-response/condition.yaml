@@ -1,0 +1,11 @@
+version: 1
+name: orders
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+targets:
+  - name: shop
+    connection: api
+    http: {method: POST, path: /orders}
+    success_when: {field: state, is: equal, value: open}
+    fields: [{to: json.id, value: id}]
