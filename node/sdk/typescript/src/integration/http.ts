@@ -1,11 +1,11 @@
 import { type Ctx, form, type HttpOptions, type HttpResponse, ServiceError } from "@signalbox/sdk";
-import { Invalid, Unconfirmed } from "./errors";
+import { Invalid } from "./errors";
 import { withIntent } from "./intent";
 import { describeValues, detailsOf, rejecting, unsendable } from "./refusal";
 import { withoutNulls } from "./requests";
 import { documentOf, fieldsOf } from "./responsefields";
 import type { Data, Meta, RequestWriter, RunInfo, Writer } from "./types";
-import { judge, repeating, type Verdict } from "./verdict";
+import { judge, judgeUnread, repeating, type Verdict } from "./verdict";
 
 /** The settings that HTTP and SOAP targets share. */
 export interface RequestTargetOptions {
@@ -74,17 +74,15 @@ function request(options: HttpTargetOptions, { ctx, meta }: RunInfo, result: Dat
   return fields;
 }
 
-/** Does not fail the attempt if a successful response exceeds the connection's limit, because a retry would repeat the request. */
-function allowingLarge({ returnsResponse, successWhen }: RequestTargetOptions, send: Send): Send {
-  return (result, key) => {
+/** Does not fail the attempt if only the body of a successful response cannot be read, because a retry would repeat the request. */
+function allowingUnread(options: RequestTargetOptions & { method?: string }, send: Send): Send {
+  const { connection, method, errorResponse, successWhen, returnsResponse = false } = options;
+  return (...args) => {
     try {
-      return send(result, key);
+      return send(...args);
     } catch (error) {
-      const { response_status: status } = detailsOf(error);
-      const isSuccess = status >= 200 && status < 300;
-      if (!ServiceError.is(error, "too_large") || !isSuccess) throw error;
-      if (returnsResponse && successWhen === undefined) return undefined;
-      throw new Unconfirmed(`${error.message}; check the remote system before you resend the record`);
+      judgeUnread(connection, error, { method, acceptErrors: errorResponse === "accept", hasCondition: successWhen !== undefined, isReturned: returnsResponse });
+      return undefined;
     }
   };
 }
@@ -102,7 +100,7 @@ export function toHttp(options: HttpTargetOptions): Writer {
   const writer: Writer = {
     kind: "request",
     check: (result) => { checkRequest(placeholders, result); },
-    start: (run) => allowingLarge(options, (result, key) => repeating(connection, () => request(options, run, result, key))),
+    start: (run) => allowingUnread(options, (result, key) => repeating(connection, () => request(options, run, result, key))),
     ...(/^(PUT|PATCH)$/i.test(method) && { resource: { name: path, keyOf: (result) => resourceOf(placeholders, result) } }),
   };
   return withIntent(writer, { kind: "http", settings: { connection, method, path, media_type: mediaType, error_response: errorResponse }, successWhen });
@@ -121,7 +119,7 @@ export function toSoap(options: RequestTargetOptions & { operation: string }): W
   const { connection, operation, errorResponse = "reject", successWhen } = options;
   const writer: Writer = {
     kind: "request",
-    start: ({ ctx, meta }) => allowingLarge(options, (body, key) => repeating(connection, () => {
+    start: ({ ctx, meta }) => allowingUnread(options, (body, key) => repeating(connection, () => {
       const response = rejecting(blamesRequest, () => ctx.conn.soap(connection).call({ operation, body, httpHeaders: { "Idempotency-Key": key } }));
       const check = (unmet: boolean): unknown => judge(connection, { status: response.status, headers: response.httpHeaders, json: response.body }, {
         role: "target", request: { unmet, sent: body, acceptErrors: errorResponse === "accept" },
