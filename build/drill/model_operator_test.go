@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -119,14 +118,10 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 // resend follows the first choice of a feed's items, whether or not their cause is removed.
 func (o *operator) resend(f *feed) {
 	for _, item := range o.recentList() {
-		if len(item.choices) > 0 && o.feedOf(item) == f && !discards(item.choices[0]) {
+		if len(item.choices) > 0 && o.feedOf(item) == f {
 			o.follow(item, 0)
 		}
 	}
-}
-
-func discards(commands []string) bool {
-	return slices.ContainsFunc(commands, func(c string) bool { return strings.Contains(c, " discard ") })
 }
 
 func (o *operator) recentList() []todoItem {
@@ -151,8 +146,7 @@ func (o *operator) resume() error {
 	return err
 }
 
-// triesPerChoice is how often an item must survive a choice before the operator uses the next one. That is how
-// records that a resend holds back get discarded.
+// triesPerChoice is how often an item must survive a choice before the operator uses the next one.
 const triesPerChoice = 2
 
 // breakerOpenFor covers the time for which a connection can still fail after its partner has recovered.

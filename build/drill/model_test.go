@@ -61,6 +61,7 @@ func testModel(t *testing.T, first, end uint64) {
 func (m *model) report() {
 	for _, f := range m.feeds {
 		if len(f.findings) == 0 {
+			m.t.Log(f)
 			continue
 		}
 		m.t.Run(f.name, func(t *testing.T) {
