@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -69,10 +70,15 @@ func parseTodo(text string) (items []todoItem) {
 				item.choices, commands = append(item.choices, commands), nil
 			}
 		}
+		if item.resumes() { // the partners recognize a repeated insert, but cannot replace a discarded one
+			item.choices = slices.DeleteFunc(item.choices, func(c []string) bool { return strings.Contains(c[0], " discard ") })
+		}
 		items = append(items, item)
 	}
 	return items
 }
+
+func (item todoItem) resumes() bool { return strings.HasPrefix(item.text, "resume ") }
 
 // identity is the same in the next list unless the item has changed.
 func (item todoItem) identity() string {
@@ -138,7 +144,7 @@ func (o *operator) recentList() []todoItem {
 func (o *operator) resume() error {
 	items, err := o.list()
 	for _, item := range items {
-		if strings.HasPrefix(item.text, "resume ") && len(item.choices) > 0 {
+		if item.resumes() && len(item.choices) > 0 {
 			o.follow(item, 0)
 			err = errors.New(item.text)
 		}

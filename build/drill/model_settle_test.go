@@ -19,7 +19,8 @@ func confirmations(item todoItem) bool { return strings.HasPrefix(item.text, "co
 func (m *model) settle(follows func(todoItem) bool) {
 	var busy map[*feed]error
 	var items []todoItem
-	err := poll(patience, func() (err error) {
+	const limit = 2 * patience // a queue can be in a backoff of a minute
+	err := poll(limit, func() (err error) {
 		if busy, err = m.busyFeeds(); err != nil {
 			return err
 		}
