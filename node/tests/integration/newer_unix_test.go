@@ -19,6 +19,7 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 3, TestClocks: true})
+	fleet.Boxes[1].SetClock(20 * time.Second)
 	var sites []*site
 	for _, b := range fleet.Boxes {
 		info := node.Info{Dir: b.Dir, Control: b.Control, Traffic: b.Traffic, CA: b.CA, Token: b.Token}
@@ -52,7 +53,6 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 
 	// The older request fails on a node whose clock is ahead.
 	shop = deploy("clock")
-	fleet.Boxes[1].SetClock(20 * time.Second)
 	shop.refuse("A=1", http.StatusInternalServerError)
 	sites[1].sendPrices(http.StatusBadGateway, "A=1", "B=1")
 	id := sites[1].deadLetter()

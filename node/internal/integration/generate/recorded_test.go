@@ -77,6 +77,12 @@ type sections map[string][]string
 type recorder struct {
 	mu       sync.Mutex
 	sections sections
+	intended []markList // those of the commit that is under way
+}
+
+type markList struct {
+	Scope string
+	IDs   []string
 }
 
 func (r *recorder) add(section string, lines ...string) {
@@ -98,14 +104,21 @@ func (r *recorder) operations() map[string]service.Operation {
 
 func (r *recorder) commit(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) {
 	var in struct {
-		Marks []struct {
-			Scope string
-			IDs   []string
+		Marks  []markList
+		Intent struct {
+			State string
+			Marks []markList
 		}
 		Rejected []map[string]json.RawMessage
 	}
 	if err := json.Unmarshal(args, &in); err != nil {
 		return nil, err
+	}
+	switch in.Intent.State {
+	case "open":
+		r.intended = in.Intent.Marks
+	case "committed":
+		in.Marks = slices.Concat(r.intended, in.Marks)
 	}
 	for _, marks := range in.Marks {
 		for _, id := range marks.IDs {
