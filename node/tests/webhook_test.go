@@ -174,6 +174,10 @@ func TestDeliveriesSurviveAChangeOfAsync(t *testing.T) {
 			defer l.mu.Unlock()
 			return slices.Equal(l.booked, ids[:i+1])
 		})
+		testkit.Eventually(t, "no message waits", func() bool {
+			all, err := n.API.Subscriptions(t.Context())
+			return err == nil && !slices.ContainsFunc(all, func(s client.Subscription) bool { return s.Depth > 0 })
+		})
 	}
 }
 

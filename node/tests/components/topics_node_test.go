@@ -229,7 +229,14 @@ spec: {type: basic, username: bob, password: other-password}
 	n.Apply(fmt.Sprintf(hook, "async: true, backoff: 1h, topic: {max_messages: 1}"))
 	post("ann", `{"n":4}`, 202)
 	post("ann", `{"n":5}`, 503)
-	n.Apply(fmt.Sprintf(hook, "async: false"))
+	channel, err := n.API.Definition(t.Context(), "channel", "hook")
+	if err == nil { // only a change of the channel itself can orphan its backlog
+		channel.Spec = []byte(`{"method": "POST", "path": "/hook/{shop}", "service": "t.hook", "security": ["ann", "bob"]}`)
+		_, err = n.API.UpdateDefinition(t.Context(), channel, "")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 	nodetest.Eventually(t, func() error {
 		if problems, err := n.API.Problems(t.Context()); !strings.Contains(fmt.Sprint(problems), "no longer asynchronous") {
 			return fmt.Errorf("the problems are %+v, %w", problems, err)

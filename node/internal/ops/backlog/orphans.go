@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
@@ -17,6 +18,7 @@ type stoppedConsumer struct {
 	kind, name, queue string
 	topic             string // of a client's subscription
 	buffered          bool   // its messages are readings on the nodes
+	revoked           bool   // the client remains subscribed, but may no longer read the topic
 }
 
 // stoppedBy returns the queues that a change of a definition to another spec orphans.
@@ -24,13 +26,22 @@ func stoppedBy(before odb.Definition, after json.RawMessage) (stopped []stoppedC
 	had, has := queuesOf(before.Kind, before.ID, before.Spec), queuesOf(before.Kind, before.ID, after)
 	for _, topic := range slices.Sorted(maps.Keys(had)) {
 		if has[topic] == "" {
-			stopped = append(stopped, stoppedConsumer{before.Kind, before.Name, had[topic], topic, false})
+			stopped = append(stopped, stoppedConsumer{kind: before.Kind, name: before.Name, queue: had[topic], topic: topic, revoked: isSubscribed(after, topic)})
 		}
 	}
 	if before.Kind == "channel" && HasBuffer(before.Spec) && !deliversBuffer(after) {
 		stopped = append(stopped, stoppedConsumer{kind: before.Kind, name: before.Name, queue: before.ID, buffered: true})
 	}
 	return stopped
+}
+
+// isSubscribed reports whether a spec is that of a client with a subscription to a topic.
+func isSubscribed(raw json.RawMessage, topic string) bool {
+	var client odb.PubSubSpec
+	if json.Unmarshal(raw, &client) != nil {
+		return false
+	}
+	return slices.ContainsFunc(client.Subscribed, func(name string) bool { return strings.EqualFold(name, topic) })
 }
 
 // queuesOf returns the IDs of a definition's queues by topic. That of a channel has no topic.

@@ -15,7 +15,8 @@ import (
 
 // Stranded returns an error of the plan for each queue or buffer whose waiting messages would lose their consumer.
 func (k Checker) Stranded(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) (notices []api.MergeNotice) {
-	stopped := plannedStops(snap, changes)
+	// A client must not be able to retain its permission by leaving messages unread.
+	stopped := slices.DeleteFunc(plannedStops(snap, changes), func(s stoppedConsumer) bool { return s.revoked })
 	waiting, err := k.waitingIn(ctx, stopped)
 	for _, s := range stopped {
 		var problem string
