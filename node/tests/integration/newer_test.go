@@ -114,6 +114,7 @@ func TestNewerInputWins(t *testing.T) {
 	s.sub("a late file", lateFileKeepsItsEvents)
 	s.sub("an unchanged record", unchangedRecordIsNewer)
 	s.sub("a failed request", failedRequestIsOlder)
+	s.sub("a retry after a correction", retryAfterCorrectedMapping)
 	s.sub("concurrent requests", requestsWaitPerKey)
 	s.sub("a queue after changed", func(s *site) { queueHoldsBack(s, "queued-changes", shopRemembers, shopPosts) })
 	s.sub("a queue of PUT", func(s *site) { queueHoldsBack(s, "queued-put") })
@@ -158,6 +159,15 @@ func failedRequestIsOlder(s *site) {
 	s.sendPrices(http.StatusOK, "A=2")
 	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
 	s.shopHas(shop, "A=2 B=1")
+}
+
+func retryAfterCorrectedMapping(s *site) {
+	shop := s.deployShop("remapped", shopFromRequests(), []string{"{to: json.price, value: price}", "{to: json.price, value: sku}"})
+	shop.refuse("B=B", http.StatusInternalServerError)
+	s.sendPrices(http.StatusBadGateway, "A=1", "B=1")
+	s.deploy("shop", "channel: {", "channel: {path: /remapped, method: POST} #", "format: csv", "format: json", "NAME", "remapped")
+	s.sendPrices(http.StatusOK, "A=1", "B=1")
+	s.shopHas(shop, "A=A A=1 B=1")
 }
 
 func requestsWaitPerKey(s *site) {

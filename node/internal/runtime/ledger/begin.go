@@ -92,6 +92,7 @@ type begun struct {
 	Outdated  string `json:"outdated,omitempty"`
 	Remembers bool   `json:"remembers"`
 	Waits     bool   `json:"waits,omitempty"`
+	Remapped  bool   `json:"remapped,omitempty"`
 
 	Background bool `json:"background"`
 	Upgrading  bool `json:"upgrading,omitempty"`

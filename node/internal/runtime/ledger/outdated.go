@@ -76,6 +76,8 @@ func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *begun) error 
 	if a.turn == nil {
 		return nil
 	}
+	a.Version = cmp.Or(a.Version, a.call.Version())
+	out.Remapped = a.Version != a.call.Version() && !a.Done && a.call.Job == nil
 	out.Waits = !a.Bulk && !a.remembers && !a.isRepeated
 	if out.Waits {
 		return nil

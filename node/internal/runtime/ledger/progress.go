@@ -75,7 +75,9 @@ type header struct {
 	Chunks    int                 `json:"chunks,omitempty"`    // entries with further marks
 	Allocated int                 `json:"allocated,omitempty"` // chunks, including those of an earlier run of the message
 
-	Age int64 `json:"age,omitempty"` // see [ageState]; only if the integration overwrites by key
+	// Only if the integration overwrites by key.
+	Age     int64  `json:"age,omitempty"`     // see [ageState]
+	Version string `json:"version,omitempty"` // of the package with which the run began
 
 	Request string `json:"request,omitempty"` // the fingerprint, while it has a [requestEntry]
 

@@ -10,7 +10,7 @@ import { isFinalKey } from "./latemapping";
 import { ledger } from "./node";
 import { type Phase, targetsOf } from "./order";
 import { dueFor, identifyResults, type Outlet, placeOf, reopenDisplaced, resultIDsOf } from "./outlet";
-import type { OutdatedRecords, WriteLog } from "./outdated";
+import { type OutdatedRecords, reopenOverwriting, type WriteLog } from "./outdated";
 import type { Plan } from "./plan";
 import { type Progress, resultScope } from "./progress";
 import type { Reopened } from "./reopened";
@@ -122,6 +122,7 @@ export class Delivery {
     }
     this.options.reopened?.restore(items, this.outlets);
     if (!resend && this.progress.any) rejectRerouted(this.outlets, items, this.options.strict);
+    if (!resend && this.progress.isRemapped) reopenOverwriting(items, this.outlets);
     if (resend && !items.some((item) => item.problem)) reconcile(this.tracked, items, resend, records, (outlet) => this.late?.prepareResend(outlet, items));
   }
 

@@ -82,6 +82,8 @@ export interface Begun {
   open?: boolean;
   /** The integration has unresolved input, so the node needs the keys that it overwrites. */
   watched?: boolean;
+  /** Earlier attempts had another version of the package, so they may have written other values. */
+  remapped?: boolean;
   /** Earlier runs may still be writing, so `awaitTurn` must precede the first write. */
   waits?: boolean;
   /** What a repeated input does with outdated records. */

@@ -63,6 +63,14 @@ function keysOf(target: Target, index: number, items: Item[]): ItemKeys {
   return { keys, owners };
 }
 
+/** Makes the targets that overwrite due again. A request is sent only if it differs from the one that they have. */
+export function reopenOverwriting(items: Item[], targets: readonly Target[]): void {
+  const isOther = (name: string): boolean => !targets.some((target) => target.name === name && hasKey(target) && !target.response);
+  for (const item of items) {
+    if (item.delivered && item.results && !item.problem) item.delivered = item.delivered.filter(isOther);
+  }
+}
+
 /** Reports the keys that a run has written, while the integration has unresolved input. */
 export class WriteLog {
   private readonly progress: Progress;

@@ -40,6 +40,10 @@ export class Progress {
     return this.targets;
   }
 
+  get isRemapped(): boolean {
+    return this.begun.remapped === true;
+  }
+
   /** As `identify` has returned them. */
   get identities(): readonly Identity[] {
     return this.targets;
