@@ -33,12 +33,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 	}
 	return slices.Concat(
 		jobs.Routes(),
-		topicadmin.Handlers{
-			Topics:  n.topics,
-			Queues:  n.durable,
-			Purges:  n.purges(),
-			Release: func(ctx context.Context, id string) error { return n.clusterPause().Release(ctx, id) },
-		}.Routes(),
+		n.topicHandlers().Routes(),
 		messageadmin.Handlers{
 			Messages: n.messages,
 			Cluster:  n.cluster,
@@ -124,5 +119,14 @@ func (n *Node) integrationHandlers(env *endpoint.Env, jobs *jobadmin.Handlers) i
 		Consumers:   n.cluster.Consumers,
 		Connections: n.cluster.Connections,
 		Reconcile:   n.rec.Hint,
+	}
+}
+
+func (n *Node) topicHandlers() topicadmin.Handlers {
+	return topicadmin.Handlers{
+		Topics:  n.topics,
+		Queues:  n.durable,
+		Purges:  n.purges(),
+		Release: func(ctx context.Context, id string) error { return n.clusterPause().Release(ctx, id) },
 	}
 }

@@ -119,6 +119,7 @@ func (f *feed) connections() []string {
 func (f *feed) yaml(priceField string) string {
 	source, number := "{channel: {transport: http}}", "$meta.query.input"
 	switch f.source {
+	case fromRequests:
 	case fromAsync:
 		source = "{channel: {transport: http, async: true}}"
 	case fromFolder:
@@ -132,13 +133,14 @@ func (f *feed) yaml(priceField string) string {
 	target := fmt.Sprintf(`queue: %t, http: {method: %s, path: "/items/{sku}"}`, f.kind == queuedFeed, f.method)
 	sku, prefix := "params.sku", "json."
 	switch f.kind {
+	case priceFeed, queuedFeed:
 	case mirrorFeed:
 		target, sku, prefix = "sql: {driver: postgres, table: items, mode: mirror, key: [sku]}", "sku", ""
 	case orderFeed:
 		target, sku = "http: {method: POST, path: /items}", "json.sku"
 	}
 	fields := fmt.Sprintf("[{to: %s, value: sku}, {to: %sprice, value: %s}, {to: %sinput, value: %s}]", sku, prefix, priceField, prefix, number)
-	return fmt.Sprintf("version: 1\nname: %s\nsource: %s\nsteps: %s\norder: listed\ntargets:\n  - {name: partner, connection: %s, %s, fields: %s}\n",
+	return fmt.Sprintf("version: 1\nname: %s\nsource: %s\nsteps: %s\ntargets:\n  - {name: partner, connection: %s, %s, fields: %s}\n",
 		f.name, source, steps, f.name, target, fields)
 }
 

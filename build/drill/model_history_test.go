@@ -100,6 +100,7 @@ func (p *planner) input(n int) func(*feed) {
 		chosen = append(chosen, skus[i])
 	}
 	switch p.kind {
+	case mirrorFeed:
 	case orderFeed:
 		chosen = chosen[:2]
 	case priceFeed, queuedFeed:

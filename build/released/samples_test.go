@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // The forms in which a fixture is stored.
@@ -68,6 +69,9 @@ func TestSamples(t *testing.T) {
 			}
 			n := startAtReleaseDate(t, release, nodetest.Options{Dir: dir})
 			awaitRedis(t, n)
+			if v.file == backupFile {
+				kittest.DeliverRestored(t, n.API)
+			}
 			if v.redeployed {
 				regenerate(t, n, release, "accounts", "adt", "catalog", "ledger", "prices", "sensors", "sites", "stock", "zones")
 				for _, name := range []string{"desk", "family", "labels"} {

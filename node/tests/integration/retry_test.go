@@ -82,7 +82,7 @@ func continueRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 	s.equal("status of another request", s.signUp(nodes[0], `{"company":"Acme","person":"Bob","age":1}`), http.StatusOK)
 	s.equal("status of the retry", s.signUp(nodes[0], signUp), http.StatusOK)
 	s.equal("received", api, "[Acme Acme] [Bob@2 Ann@1]")
-	s.equal("keys of the contact", api.distinctKeys("Ann"), 1)
+	s.equal("keys of the contact", api.keysOfAnn(), 1)
 	s.hasUnresolved(0)
 
 	s.equal("status of an equal order", s.signUp(nodes[1], signUp), http.StatusOK)
@@ -129,7 +129,7 @@ func retryTogether(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 	}
 	senders.Wait()
 	s.equal("accounts and contacts", fmt.Sprint(len(api.accounts), len(api.contacts)), "6 6")
-	s.equal("keys of the contacts", api.distinctKeys("Ann"), 6)
+	s.equal("keys of the contacts", api.keysOfAnn(), 6)
 	s.hasUnresolved(0)
 }
 
@@ -234,5 +234,5 @@ func TestRetryAfterKill(t *testing.T) {
 	s.name = first.name
 	s.equal("status of the retry", s.signUp(s.Node, signUp), http.StatusOK)
 	s.equal("received", api, "[Acme] [Ann@1 Ann@1]")
-	s.equal("keys of the interrupted request", api.distinctKeys("Ann"), 1)
+	s.equal("keys of the interrupted request", api.keysOfAnn(), 1)
 }

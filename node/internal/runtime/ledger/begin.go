@@ -139,22 +139,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 		return nil, invalidArgs("integration.begin: a call can run one integration, which needs a name")
 	}
 	a := l.newAttempt(ctx, c, in.Name)
-	if err := l.joinRequest(ctx, a); err != nil {
-		return nil, err
-	}
-	if !a.direct {
-		if err := l.awaitEarlierCall(ctx, c, a.key); err != nil {
-			return nil, err
-		}
-	}
 	a.remembers = in.Remembers
-	if in.Overwrites {
-		if err := l.takeTurn(ctx, a); err != nil {
-			return nil, err
-		}
-		if err := l.checkOvertaken(ctx, a); err != nil {
-			return nil, err
-		}
+	if err := l.admit(ctx, a, in.Overwrites); err != nil {
+		return nil, err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -199,6 +186,25 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	}
 	err := l.beginWrites(ctx, a, &out) // last, so that a run is listed while it waits
 	return out, err
+}
+
+// admit waits until no other call processes the attempt's input, and until it may write.
+func (l *Ledger) admit(ctx context.Context, a *attempt, overwrites bool) error {
+	if err := l.joinRequest(ctx, a); err != nil {
+		return err
+	}
+	if !a.direct {
+		if err := l.awaitEarlierCall(ctx, a.call, a.key); err != nil {
+			return err
+		}
+	}
+	if !overwrites {
+		return nil
+	}
+	if err := l.takeTurn(ctx, a); err != nil {
+		return err
+	}
+	return l.checkOvertaken(ctx, a)
 }
 
 // newAttempt identifies the message or job run of a call, and describes its first attempt.

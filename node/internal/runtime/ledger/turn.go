@@ -48,7 +48,7 @@ func (t *turn) oldestAge() int64 {
 func (l *Ledger) takeTurn(ctx context.Context, a *attempt) error {
 	q := l.queueOf(a.integration)
 	t := &turn{queue: q}
-	q.update(func() { q.turns = append(q.turns, t) })
+	q.add(t) //nolint:contextcheck // the keeper serves later calls too
 	a.call.AtEnd(func() {
 		q.update(func() { q.turns = slices.DeleteFunc(q.turns, func(other *turn) bool { return other == t }) })
 	})

@@ -50,20 +50,27 @@ func (l *Ledger) queueOf(integration string) *turnQueue {
 	return l.queues[integration]
 }
 
-// update calls change with the lock, wakes the waiting attempts, and starts or stops the keeper.
+// update calls change with the lock, wakes the waiting attempts, and stops a keeper that nothing needs.
 func (q *turnQueue) update(change func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	change()
 	close(q.changed)
 	q.changed = make(chan struct{})
-	switch isNeeded := q.serving || len(q.turns) > 0; {
-	case isNeeded && q.keeper == nil:
-		q.startKeeper()
-	case !isNeeded && q.keeper != nil:
+	if !q.serving && len(q.turns) == 0 && q.keeper != nil {
 		q.stop()
 		q.keeper = nil
 	}
+}
+
+// add appends a turn, and makes sure that a keeper competes for the lease.
+func (q *turnQueue) add(t *turn) {
+	q.update(func() {
+		q.turns = append(q.turns, t)
+		if q.keeper == nil {
+			q.startKeeper()
+		}
+	})
 }
 
 func (q *turnQueue) startKeeper() {
