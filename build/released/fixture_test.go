@@ -266,7 +266,7 @@ func restore(t *testing.T, release, backup string) string {
 	dir := filepath.Join(testkit.DataDir(t), "node")
 	must(t, releasekit.Restore(t.Context(), releasekit.RestoreConfig{
 		File: filepath.Join(release, backup), Passphrase: passphrase, Dir: dir, ReplaceCluster: true,
-		Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
+		Values: map[string]string{"name": restoredNode, "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
 	}))
 	backdateRestore(t, dir, releaseDate(t, release))
 	servePartners(t, dir)
@@ -351,3 +351,6 @@ func servePartners(t *testing.T, dir string) {
 		go http.Serve(l, releasekit.NewPartner())
 	}
 }
+
+// restoredNode is the name of the node that [restore] creates.
+const restoredNode = "again"

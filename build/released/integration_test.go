@@ -62,7 +62,10 @@ func correctRecords(t *testing.T, n *nodetest.Node, service string, count int, i
 			t.Fatalf("the editable input is %+v, %v", original.Items, err)
 		}
 		corrected := strings.Replace(original.Items[0].Editable.Text, invalid, valid, 1)
-		resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{id}, Input: &corrected})
+		resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{id}, Input: &corrected, Key: "first"})
+		if err == nil && len(resent.Items) == 1 && resent.Items[0].MayBeOutdated && n.Name == restoredNode {
+			resent, err = n.API.Resend(t.Context(), client.Resend{IDs: []string{id}, Input: &corrected, OverwriteNewer: true})
+		}
 		if err != nil || len(resent.Items) != 1 || resent.Items[0].Outcome != "done" {
 			t.Fatalf("the correction returned %+v, %v", resent.Items, err)
 		}

@@ -190,6 +190,11 @@ func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMes
 		}
 		out.Uncertain = last.UnixMicro() > own.micros
 	}
+	if a.control.Resend != nil && in.After == 0 && !out.Uncertain {
+		if out.Uncertain, err = l.predatesRestore(ctx, a.read); err != nil {
+			return nil, unavailable(err)
+		}
+	}
 	err = l.withWrites(ctx, a.integration, func(log *loadedWrites) {
 		isLater := func(key uint64) bool { return log.writes[key].compare(own) > 0 }
 		out.Uncertain = out.Uncertain || isLater(unknownKey)
