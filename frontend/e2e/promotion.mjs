@@ -152,7 +152,7 @@ async function hotfix({ page, step, look, at, on, button, test, prod, item, open
   })
 }
 
-async function renameAndDelete({ page, step, look, button, row, test, prod, open, copy, compare }) {
+async function renameAndDelete({ page, step, look, button, row, test, prod, open, copy, compare, planned }) {
   await step('selecting only what the target created itself plans nothing', async () => {
     await test.rename('channel/audit', 'journal')
     await test.remove('channel/legacy')
@@ -160,12 +160,22 @@ async function renameAndDelete({ page, step, look, button, row, test, prod, open
     await page.getByText(/^Not deleted: Cache own/).waitFor()
     assert.equal(await page.locator('[data-item]').count(), 0)
   })
-  await step('a selected rename retains the ID, and a selected deletion names its backlog', async () => {
-    const { id } = await prod.api('definitions/channel/audit')
+  const promoteAll = async () => {
     await compare('')
     for (const name of [/audit.*Rename/, /legacy.*Delete/, /own.*Retain/]) await row(name).getByRole('checkbox').check()
     await button('Promote 3 definitions to Production').click()
-    await page.getByRole('listitem').filter({ hasText: /^Any messages that wait for Channel legacy.* 3 / }).waitFor()
+  }
+  await step('a deletion is rejected while its channel has a backlog', async () => {
+    await promoteAll()
+    await page.getByText(/would orphan 3 waiting messages/).first().waitFor()
+    assert.ok(await button('Promote to 1 cluster').isDisabled())
+    const { id } = await prod.api('definitions/channel/legacy')
+    await prod.api(`subscriptions/${id}/purge`, {})
+  })
+  await step('a selected rename retains the ID, and the deletion follows the purge', async () => {
+    const { id } = await prod.api('definitions/channel/audit')
+    await promoteAll()
+    await planned()
     await look('promotion-rename')
     await copy()
     assert.deepEqual([await prod.names('channel'), await prod.names('cache')], [['journal', 'orders'], ['own']])
