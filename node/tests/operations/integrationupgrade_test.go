@@ -66,6 +66,7 @@ func TestIntegrationsRunFromTheirYAMLAfterAnUpgrade(t *testing.T) {
 		return func(files map[string][]byte) { files["integration.yaml"] = []byte(text) }
 	}
 	deployFormer(t, first, "changed", replaceYAML(upsertOf("changed", "B")))
+	deployFormer(t, first, "events", replaceYAML(strings.Replace(upsertOf("events", "B"), "upsert, key: sku", "insert", 1)))
 	deployFormer(t, first, "plain", func(map[string][]byte) {})
 	deployFormer(t, first, "invalid", replaceYAML(strings.Replace(upsertOf("invalid", "B"), "upsert", "merge", 1)))
 	deployFormer(t, first, "xml", replaceYAML(strings.Replace(upsertOf("xml", "B"), "channel: {}", "channel: {}, format: xml", 1)))
@@ -108,5 +109,8 @@ func TestIntegrationsRunFromTheirYAMLAfterAnUpgrade(t *testing.T) {
 	}
 	first.Launch() // alone, it has no ODB, and serves its last good configuration
 	kittest.Check(t, first.Await())
-	awaitSkipped(t, first, "changed", "B")
+	awaitSkipped(t, first, "events", "B")
+	if got := nodetest.Do(t, http.MethodPost, first.Traffic+"/changed", `{"sku":"A"}`, "Content-Type", "application/json"); got.Status != http.StatusServiceUnavailable {
+		t.Errorf("an upsert without the ODB got %d %s; want 503", got.Status, got.Body)
+	}
 }

@@ -5,13 +5,18 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/shellword"
 )
+
+// removalDelay is how long a processed message may still count as waiting.
+const removalDelay = time.Second
 
 // Stranded returns an error of the plan for each queue or buffer whose waiting messages would lose their consumer.
 func (k Checker) Stranded(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) (notices []api.MergeNotice) {
@@ -47,10 +52,15 @@ func (s stoppedConsumer) advice(snap *odb.Snapshot) string {
 
 // CheckConsumers rejects changes that leave messages [Checker.Stranded].
 func (k Checker) CheckConsumers(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) error {
-	if notices := k.Stranded(ctx, snap, changes); len(notices) > 0 {
-		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "nothing was changed: %s", notices[0].Message)
+	for deadline := time.Now().Add(removalDelay); ; {
+		notices := k.Stranded(ctx, snap, changes)
+		if len(notices) == 0 {
+			return nil
+		}
+		if time.Now().After(deadline) || !backoff.Sleep(ctx, removalDelay/10) {
+			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "nothing was changed: %s", notices[0].Message)
+		}
 	}
-	return nil
 }
 
 // CheckDeployment is [Checker.CheckConsumers] for new code, which stops a consumer by removing its service.
