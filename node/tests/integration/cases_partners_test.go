@@ -114,7 +114,7 @@ func (p *casePartners) serveHTTP(w http.ResponseWriter, r *http.Request, prefix 
 		panic(http.ErrAbortHandler)
 	}
 	if reply.Raw != "" {
-		respondRawWith(cmp.Or(reply.Status, http.StatusOK), reply.Raw)(w, r)
+		respondRaw(cmp.Or(reply.Status, http.StatusOK), reply.Raw)(w, r)
 		return
 	}
 	if strings.HasPrefix(reply.body, "{") || strings.HasPrefix(reply.body, "[") {

@@ -29,9 +29,7 @@ func respond(body string, headers ...string) http.HandlerFunc {
 }
 
 // respondRaw returns a handler that sends the text after the status line, and closes the connection.
-func respondRaw(text string) http.HandlerFunc { return respondRawWith(http.StatusOK, text) }
-
-func respondRawWith(status int, text string) http.HandlerFunc {
+func respondRaw(status int, text string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		if conn, _, err := http.NewResponseController(w).Hijack(); err == nil {
 			fmt.Fprintf(conn, "HTTP/1.1 %d %s\r\n%s", status, http.StatusText(status), text)

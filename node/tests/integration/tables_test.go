@@ -182,8 +182,8 @@ func distinguishKeys(s *site, db database) {
 			return fmt.Errorf("got %+v, %w; want the failed file", failed.Items, err)
 		}
 		plan, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{failed.Items[0].ID}, DryRun: true})
-		if !strings.Contains(fmt.Sprint(plan.Items), "later input has written records") {
-			return fmt.Errorf("got %+v, %w; want a warning", plan.Items, err)
+		if len(plan.Items) != 1 || !plan.Items[0].MayBeOutdated {
+			return fmt.Errorf("got %+v, %w; want a possibly outdated file", plan.Items, err)
 		}
 		return nil
 	})
