@@ -34,12 +34,12 @@ type rig struct {
 	invoker *service.Invoker
 	now     time.Time
 	down    bool
-	writes  int
+	writes  atomic.Int64
 	handle  func(context.Context, *service.Call) error
 }
 
 func (r *rig) WriteCursor(ctx context.Context, name string, fence odb.Lease, entries []odb.CursorEntry) error {
-	r.writes++
+	r.writes.Add(1)
 	return r.DB.WriteCursor(ctx, name, fence, entries)
 }
 
@@ -235,8 +235,8 @@ func TestWithoutTheODB(t *testing.T) {
 	for _, r.down = range []bool{false, true} {
 		r.must(r.attempt(r.message(strconv.FormatBool(r.down)), nil, nil, commitArgs{Marks: ids(0, 2), Counts: &integrations.Counts{Written: 1}, End: &ending{}}).err)
 	}
-	if r.writes > 0 {
-		t.Errorf("single deliveries caused %d writes", r.writes)
+	if r.writes.Load() > 0 {
+		t.Errorf("single deliveries caused %d writes", r.writes.Load())
 	}
 	commit := commitArgs{Marks: ids(0, 2), Rejected: []rejection{{ID: "x", Record: []byte("{}")}}}
 	for _, begins := range []bool{true, false} {
