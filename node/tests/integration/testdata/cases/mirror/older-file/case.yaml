@@ -1,4 +1,4 @@
-about: The resend of an older file removes nothing.
+about: The resend of an older file writes and removes nothing.
 databases: sqlite
 setup:
   - CREATE TABLE mirrored (sku integer UNIQUE, qty integer CHECK (qty >= 0))
@@ -13,5 +13,9 @@ runs:
     rows:
       mirrored: [[1, 1], [2, 1], [3, 1], [5, 1]]
   - action: resend
-    input: "sku,qty\n1,1\n2,1\n3,1\n"
+    input: "sku,qty\n1,9\n2,9\n4,9\n"
+    state: refused
+    error: 3 records were held back
     not_removed: outdated
+    rows:
+      mirrored: [[1, 1], [2, 1], [3, 1], [5, 1]]
