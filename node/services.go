@@ -18,7 +18,6 @@ import (
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/runtime/memory"
-	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/runtime/workflow"
@@ -154,30 +153,6 @@ func (n *Node) openStores() {
 	n.workflows = n.newWorkflows()
 }
 
-func (n *Node) newOutcomes() *outcomes.Ledger {
-	return outcomes.New(outcomes.Config{
-		Node:    n.cfg.Name,
-		Dir:     filepath.Join(n.cfg.Dir, datadir.Outcomes),
-		Store:   n.store,
-		Secrets: n.book.Secrets(),
-		Now:     n.clock.Now,
-		Log:     n.log,
-		Admit:   func(ctx context.Context) error { return n.features().Require(ctx, feature.Outcomes, "the request") },
-		Cipher:  n.durable,
-		AdmitEncryption: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.EncryptedOutcomes, "the record")
-		},
-		AdmitResults: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.SafeDefaults, "the result")
-		},
-		AdmitMailGroups: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.SafeDefaults, "the record")
-		},
-		ContentRule:     func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
-		CheckToolResult: n.checkToolResult,
-	})
-}
-
 // openInvoker builds the invoker, with the operations that services can call.
 func (n *Node) openInvoker() error {
 	granted := secrets.Lookup(n.secrets.Lookup)
@@ -212,7 +187,7 @@ func (n *Node) openInvoker() error {
 		Host:     host.WithReadOnly(mcp.ReadOnlyOperations),
 		Observer: n.observer(),
 		Uses:     n.edges,
-		Outcomes: n.outcomes,
+		Outcomes: n.trackers(),
 		Masker:   n.book.Secrets(),
 		Tracer:   n.tracer,
 		Log:      n.log,

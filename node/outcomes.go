@@ -1,0 +1,39 @@
+package node
+
+import (
+	"context"
+	"path/filepath"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/service"
+)
+
+func (n *Node) newOutcomes() *outcomes.Ledger {
+	return outcomes.New(outcomes.Config{
+		Node:    n.cfg.Name,
+		Dir:     filepath.Join(n.cfg.Dir, datadir.Outcomes),
+		Store:   n.store,
+		Secrets: n.book.Secrets(),
+		Now:     n.clock.Now,
+		Log:     n.log,
+		Admit:   func(ctx context.Context) error { return n.features().Require(ctx, feature.Outcomes, "the request") },
+		Cipher:  n.durable,
+		AdmitEncryption: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.EncryptedOutcomes, "the record")
+		},
+		AdmitResults: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.SafeDefaults, "the result")
+		},
+		AdmitMailGroups: func(ctx context.Context) error {
+			return n.features().Require(ctx, feature.SafeDefaults, "the record")
+		},
+		ContentRule:     func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
+		CheckToolResult: n.checkToolResult,
+	})
+}
+
+// trackers returns what records the outcomes of the invoker's calls.
+func (n *Node) trackers() service.Outcomes { return n.outcomes }
