@@ -19,8 +19,7 @@ func (s *Server) survivesDisconnect(method string) bool {
 // the stream. Shutdown waits for the request even if its connection has closed.
 func (s *Server) serveDetached(w http.ResponseWriter, r *http.Request) {
 	stream := r.Context()
-	isGone := func() bool { return stream.Err() != nil }
-	ctx, cancel := context.WithCancelCause(context.WithValue(context.WithoutCancel(stream), clientGoneKey{}, isGone))
+	ctx, cancel := context.WithCancelCause(context.WithValue(context.WithoutCancel(stream), clientKey{}, streamClient{stream}))
 	defer cancel(nil)
 	s.mu.Lock()
 	if s.closed {

@@ -37,6 +37,7 @@ type requestContext struct {
 	cause         error // nil means context.Canceled
 	done          bool
 	clientGone    bool   // see [ClientGone]
+	onGone        func() // see [AfterClientGone]
 	afterFunc     func() // called on cancellation
 	afterFuncUsed bool   // afterFunc cannot be set again
 }
@@ -113,8 +114,8 @@ func (rc *requestContext) Value(key any) any {
 	if key == http.LocalAddrContextKey {
 		return rc.c.net.LocalAddr()
 	}
-	if key == (clientGoneKey{}) {
-		return rc.isClientGone
+	if key == (clientKey{}) {
+		return rc
 	}
 	rc.c.mu.Lock()
 	from := rc.inner
@@ -194,10 +195,10 @@ func (c *conn) backgroundRead() {
 	connected := isTimeout(err) || c.srv.HalfClose && errors.Is(err, io.EOF)
 	switch {
 	case n > 0 || connected || w.ctx == nil:
-	case w.detached:
-		w.ctx.clientGone = time.Since(started) > minWaitBeforeClose || !errors.Is(err, io.EOF)
-	default:
+	case !w.detached:
 		w.ctx.finish()
+	case c.srv.BehindBalancer, time.Since(started) > minWaitBeforeClose, !errors.Is(err, io.EOF):
+		w.ctx.noteGone()
 	}
 	w.readDone = nil
 	close(readDone)

@@ -47,6 +47,9 @@ type Server struct {
 	// end when the client disconnects: only Close cancels its context, with the cause
 	// [http.ErrServerClosed]. Reading an incomplete body still fails.
 	FinishUnsafe bool
+	// BehindBalancer states that the clients are balancers, which close their sending side only when their own
+	// client has gone. [ClientGone] then detects that however early it happens.
+	BehindBalancer bool
 	// ConnState is called when a connection changes state, as in [http.Server].
 	ConnState func(net.Conn, http.ConnState)
 	Log       *slog.Logger // for handler panics and, at debug level, client errors; may be nil

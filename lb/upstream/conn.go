@@ -65,6 +65,13 @@ func newConn(c net.Conn) *conn {
 	return uc
 }
 
+// hangUp tells the server that the client has gone, by closing the sending side. The response can still arrive.
+func (c *conn) hangUp() {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		_ = half.CloseWrite() // the wait for the response reports a broken connection
+	}
+}
+
 // reusable reports whether an idle connection is open and has no unread data. Unread data would be
 // mistaken for the response to the next request.
 func (c *conn) reusable() bool {

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"signalbox.internal/lb/front"
 )
 
 const (
@@ -53,6 +55,8 @@ type exchange struct {
 	c         *conn
 	stopAbort func() bool // stops the request context from aborting the connection
 
+	stopHangUp func() bool // stops a client that has gone from causing [conn.hangUp]; nil until the body is on its way
+
 	streamed     bool        // the body is sent separately from the header
 	sender       *bodySender // of a streamed body, once it has started
 	slowBody     bool        // an inline body took so long that the server may have closed the connection
@@ -68,6 +72,9 @@ func (p *Pool) Forward(w http.ResponseWriter, r *http.Request, opts Options) Res
 	x := exchange{w: w, r: r, opts: opts}
 	err := x.sendRequest(r.Context(), p)
 	if err == nil {
+		if !x.streamed {
+			x.stopHangUp = front.AfterClientGone(r.Context(), x.c.hangUp)
+		}
 		h, _ := headerPool.Get().(http.Header)
 		err = x.relayResponses(h)
 		clear(h)
@@ -173,6 +180,7 @@ func (x *exchange) buildRequest(buf []byte) ([]byte, error) {
 func (x *exchange) startSender() {
 	_ = http.NewResponseController(x.w).EnableFullDuplex() // HTTP/2 is always full duplex
 	x.sender = &bodySender{c: x.c, r: x.r, overrides: x.opts.Header, done: make(chan struct{})}
+	x.stopHangUp = front.AfterClientGone(x.r.Context(), x.sender.hangUp)
 	go x.sender.run()
 }
 
@@ -287,6 +295,9 @@ func (x *exchange) releaseConn(p *Pool, err error) error {
 		if x.sender.clientFailed.Load() && err != nil {
 			err = x.sender.err
 		}
+	}
+	if x.stopHangUp != nil && !x.stopHangUp() {
+		reusable = false
 	}
 	if aborted := x.opts.Line.setAbort(nil); !x.stopAbort() || aborted != nil || !reusable {
 		x.c.abort()

@@ -35,6 +35,12 @@ func (s *bodySender) run() {
 	}
 }
 
+// hangUp is [conn.hangUp] after the last byte of the body.
+func (s *bodySender) hangUp() {
+	<-s.done
+	s.c.hangUp()
+}
+
 // isDone reports whether run has returned.
 func (s *bodySender) isDone() bool {
 	select {

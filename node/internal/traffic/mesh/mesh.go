@@ -64,7 +64,7 @@ type Mesh struct {
 // New returns a mesh. Its balancer has no remote backends yet, and the local one is down.
 func New(cfg Config) *Mesh {
 	m := &Mesh{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "mesh"), stopping: map[string]time.Time{}}
-	m.server = front.Server{Handler: cfg.Balancer.Member(), Log: m.log, FinishUnsafe: true, Limits: peerConnLimits(cfg.MaxHeader)}
+	m.server = front.Server{Handler: cfg.Balancer.Member(), Log: m.log, FinishUnsafe: true, BehindBalancer: true, Limits: peerConnLimits(cfg.MaxHeader)}
 	return m
 }
 
