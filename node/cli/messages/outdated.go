@@ -54,7 +54,10 @@ func linesOfHeld(o *screen.Screen, results []client.Resent) {
 func heldChoices(item todo.TodoItem) []choice {
 	discard := suggest("messages discard").with("--cause", item.Failure.Cause).limitedTo(item)
 	resend := suggest("messages resend").with("--cause", item.Failure.Cause, "--most", strconv.FormatInt(item.Count, 10), overwriteFlag).limitedTo(item)
-	return []choice{choose("to retain what later input has delivered:", discard), choose("or, to send them anyway:", resend)}
+	return []choice{
+		choose("to retain what later input has delivered, and drop fields that only these messages have:", discard),
+		choose("or, to send them anyway:", resend),
+	}
 }
 
 // heldRecordChoices resolves a rejected record that was held back. It still has its original values.

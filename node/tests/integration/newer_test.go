@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/todo"
 )
 
 // The parts of testdata/shop.yaml.
@@ -114,6 +115,7 @@ func TestNewerInputWins(t *testing.T) {
 	s.sub("a late file", lateFileKeepsItsEvents)
 	s.sub("an unchanged record", unchangedRecordIsNewer)
 	s.sub("a failed request", failedRequestIsOlder)
+	s.sub("a held retry", heldRetryStaysListed)
 	s.sub("a retry after a correction", retryAfterCorrectedMapping)
 	s.sub("concurrent requests", requestsWaitPerKey)
 	s.sub("a queue after changed", func(s *site) { queueHoldsBack(s, "queued-changes", shopRemembers, shopPosts) })
@@ -159,6 +161,29 @@ func failedRequestIsOlder(s *site) {
 	s.sendPrices(http.StatusOK, "A=2")
 	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
 	s.shopHas(shop, "A=2 B=1")
+}
+
+// Only an operator can decide whether the older request has values that the newer one lacks.
+func heldRetryStaysListed(s *site) {
+	shop := s.deployShop("retried", shopFromRequests())
+	send := func() int {
+		return s.Do(http.MethodPost, "/retried", pricesJSON("A=1"), "Content-Type", "application/json", "Idempotency-Key", "1").Status
+	}
+	shop.refuse("A=1", http.StatusInternalServerError)
+	s.equal("status during the outage", send(), http.StatusBadGateway)
+	shop.refuse("", 0)
+	s.sendPrices(http.StatusOK, "A=2")
+	s.equal("status of the retry", send(), http.StatusUnprocessableEntity)
+	s.becomes("the error code in To do", todo.CodeHeldBack, func() (any, error) {
+		groups, err := s.API.FailureGroups(s.t.Context(), client.FailureGroupQuery{Service: "retried.run"})
+		if err != nil || len(groups.Items) != 1 {
+			return groups, err
+		}
+		return groups.Items[0].Sample.Code, nil
+	})
+	s.resentAs(s.resendOne(client.Resend{IDs: s.hasUnresolved(1), OverwriteNewer: true}), "done", 1, false)
+	s.shopHas(shop, "A=2 A=1")
+	s.hasUnresolved(0)
 }
 
 func retryAfterCorrectedMapping(s *site) {

@@ -1,6 +1,6 @@
 package todo
 
-// CodeHeldBack is the error code of a resend whose outdated records were held back. Its message is listed until an
+// CodeHeldBack is the error code of a retry or resend whose outdated records were held back. Its message is listed until an
 // operator discards it or overwrites the newer values.
 const CodeHeldBack = "held_back"
 

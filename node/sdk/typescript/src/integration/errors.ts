@@ -4,6 +4,9 @@ export class Invalid extends Error {}
 /** Fails a job's run without a retry. */
 export class Unrecoverable extends Invalid {}
 
+/** Fails an input whose outdated records were not delivered. */
+export class HeldBack extends Invalid {}
+
 /** Rejects a record whose request may have had its effect. Later runs omit it, so only a resend repeats the request. */
 export class Unconfirmed extends Invalid {}
 

@@ -1,6 +1,6 @@
 // Logs the keys that a run overwrites, and finds the records of a repeated input whose keys later input has written.
 import { remembers } from "./changed";
-import { Invalid } from "./errors";
+import { HeldBack } from "./errors";
 import type { Item } from "./item";
 import type { Begun, TableKeys } from "./ledger";
 import { ledger } from "./node";
@@ -160,13 +160,13 @@ export class OutdatedRecords {
     if (this.anyWithheld) this.requireNoneHeld();
   }
 
-  /** Throws Invalid, so that the message stays unresolved with those records. */
+  /** Throws HeldBack, so that the message stays unresolved with those records. */
   requireNoneHeld(): void {
     const { records, uncertain } = this.found;
     if (records === 0 || this.begun.outdated !== "hold") return;
     const subject = records === 1 ? "1 record was held back" : `${records} records were held back`;
     const cause = `later input ${uncertain ? "may have" : "has"} written ${records === 1 ? "its key" : "their keys"}`;
-    throw new Invalid(`${subject}, because ${cause}; discard the message to retain the newer values, or resend it anyway to overwrite them`);
+    throw new HeldBack(`${subject}, because ${cause}; discard the message to retain the newer values, or resend it anyway to overwrite them`);
   }
 
   private find({ keys, owners }: ItemKeys): Item[] {

@@ -6,7 +6,7 @@ import { BlockedRecords } from "./blocked";
 import { conceal, setConfidential } from "./confidential";
 import { forgetPoint } from "./decimalpoint";
 import { Delivery } from "./delivery";
-import { Invalid, ShapeChanged, Unrecoverable } from "./errors";
+import { HeldBack, Invalid, ShapeChanged, Unrecoverable } from "./errors";
 import type { Item } from "./item";
 import type { Begun, Commit } from "./ledger";
 import { metaOf, shortID } from "./meta";
@@ -391,6 +391,7 @@ export function run(ctx: Ctx, input: unknown, integration: Integration): Counts 
     return previewOf(info, integration, preview.records ? [{ records: preview.records }] : integration.source(info, input)) as unknown as Counts;
   } catch (error) {
     if (!(error instanceof Invalid)) throw error;
+    if (error instanceof HeldBack) throw new ServiceError("held_back", error.message, 422);
     throw new ServiceError("invalid_record", error.message, 422, error instanceof ShapeChanged ? { missing: error.fields } : undefined);
   }
 }
