@@ -18,7 +18,7 @@ const (
 // and the cluster. docs/testing.md says what a seed determines.
 func TestModel(t *testing.T) {
 	testkit.NoRerun(t)
-	testkit.Needs(t, testkit.Chaos)
+	testkit.Needs(t, testkit.Integration)
 	first, count := testkit.Seed(t), uint64(shortSeeds)
 	if testkit.In(testkit.Chaos) {
 		count = uint64(*chaosSeeds)

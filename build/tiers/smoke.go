@@ -18,7 +18,7 @@ var smokeTests = selections{
 	}},
 	{"odb/sqldb", []string{"TestServers/postgres"}},
 	{"app/desktop", []string{"TestWindow"}},
-	{"build/drill", []string{"TestDrill"}},
+	{"build/drill", []string{"TestDrill", "TestModel"}},
 }
 
 // smokeRacePackages run under the race detector.
