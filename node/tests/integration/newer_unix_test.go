@@ -60,4 +60,20 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	sites[0].sendPrices(http.StatusOK, "A=2")
 	sites[1].resentAs(sites[1].resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
 	sites[0].shopHas(shop, "A=2 B=1")
+
+	// The sender gives up on a request that waits for its turn, and sends a newer one to another node.
+	shop = deploy("abandoned")
+	hasArrived, proceed = shop.hold(t, "B=1")
+	sender.Go(func() { sites[0].sendPrices(http.StatusOK, "B=1") })
+	testkit.Eventually(t, "the first node has the turn", hasArrived)
+	sites[2].giveUpOn(sites[2].Node, pricesJSON("A=1"))
+	fleet.Boxes[2].Freeze()
+	proceed()
+	sender.Wait()
+	testkit.Eventually(t, "another node accepts the newer price", func() bool {
+		return sites[0].Do(http.MethodPost, "/abandoned", pricesJSON("A=2"), "Content-Type", "application/json").Status == http.StatusOK
+	})
+	fleet.Boxes[2].Thaw()
+	sites[2].deadLetter()
+	sites[0].shopHas(shop, "B=1 A=2")
 }

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/odb"
 )
 
 const (
@@ -99,6 +100,11 @@ func resolveKeyedRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 	s.signUp(nodes[1], signUp, "Idempotency-Key", "1")
 	s.equal("received", api, "[Acme Acme] [Ann@2 Ann@1]")
 	s.hasUnresolved(0)
+
+	for _, key := range []string{"1", "2"} { // as if the responses had been lost
+		s.equal("status after a success", s.signUp(nodes[0], signUp, "Idempotency-Key", key), http.StatusOK)
+	}
+	s.equal("received", api, "[Acme Acme] [Ann@2 Ann@1]")
 }
 
 func retryAfterResend(s *site, api *accountsAPI, nodes []*nodetest.Node) {
@@ -187,25 +193,41 @@ func restartOvertakenRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 // The first request succeeds after its sender has stopped waiting.
 func TestRetryAfterTimeout(t *testing.T) {
 	t.Parallel()
-	s, api := newSite(t), newAccountsAPI()
-	respond := make(chan struct{})
+	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}})
+	entry := nodetest.Join(t, "entry", s.JoinToken(client.CreateJoinToken{}).Token)
+	if _, err := entry.API.SetRotation(t.Context(), "entry", odb.Draining); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "the drained node forwards requests", func() bool {
+		return entry.Do(http.MethodGet, "/signalbox/ping", "").Status != http.StatusOK && entry.Do(http.MethodGet, "/unknown", "").Status == http.StatusNotFound
+	})
+	s.sub("direct", func(s *site) { retryAfterTimeout(s, s.Node, signUp) })
+	s.sub("forwarded", func(s *site) { retryAfterTimeout(s, entry, signUp) })
+	s.sub("streamed", func(s *site) { retryAfterTimeout(s, entry, signUp+strings.Repeat(" ", 100_000)) })
+}
+
+func retryAfterTimeout(s *site, n *nodetest.Node, body string) {
+	api, respond := newAccountsAPI(), make(chan struct{})
 	s.serve("crm", "", func(w http.ResponseWriter, r *http.Request) {
 		<-respond
 		api.ServeHTTP(w, r)
 	})
-	s.deploySignUps([]*nodetest.Node{s.Node})
-	send := func() error {
-		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-		defer cancel()
-		_, err := nodetest.TryDo(ctx, http.MethodPost, s.Traffic+"/"+s.name, signUp, "Content-Type", "application/json")
-		return err
-	}
+	s.deploySignUps([]*nodetest.Node{n})
 	for range 2 {
-		s.equal("the request has timed out", send() != nil, true)
+		s.giveUpOn(n, body)
 	}
 	close(respond)
-	s.equal("status of the retry", s.signUp(s.Node, signUp), http.StatusOK)
+	s.equal("status of the retry", s.signUp(n, body), http.StatusOK)
 	s.equal("received", api, "[Acme] [Ann@1]")
+}
+
+// giveUpOn sends a request, and stops waiting for its response.
+func (s *site) giveUpOn(n *nodetest.Node, body string) {
+	s.t.Helper()
+	ctx, cancel := context.WithTimeout(s.t.Context(), 2*time.Second)
+	defer cancel()
+	_, err := nodetest.TryDo(ctx, http.MethodPost, n.Traffic+"/"+s.name, body, "Content-Type", "application/json")
+	s.equal("the request has timed out", err != nil, true)
 }
 
 func TestRetryAfterKill(t *testing.T) {

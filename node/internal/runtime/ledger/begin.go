@@ -258,7 +258,10 @@ func (l *Ledger) newAttempt(ctx context.Context, c *service.Call, name string) *
 
 // hasStableID reports whether a redelivery of the attempt's message would have the same key.
 func (a *attempt) hasStableID() bool {
-	return !a.direct && a.origin.Transport != "mqtt" && a.origin.Transport != "websocket"
+	if a.direct {
+		return a.request.isIdentified()
+	}
+	return a.origin.Transport != "mqtt" && a.origin.Transport != "websocket"
 }
 
 func newRunID() string { return digest(odb.NewID())[:runIDLength] }
@@ -316,7 +319,7 @@ func (a *attempt) isNewSubmission() bool {
 	case a.call.RepeatID != "":
 		return a.control.Repeat
 	case a.direct:
-		return !a.request.isRetry()
+		return !a.request.isRetry() && !a.request.isIdentified()
 	case a.call.Message == nil, a.control.Redelivered, a.control.Resumes():
 		return false
 	}

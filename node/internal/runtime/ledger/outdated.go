@@ -57,6 +57,8 @@ func (a *attempt) setAge() {
 	case resend != nil && !a.isRepeated:
 		a.Started = cmp.Or(resend.Failed, a.Started)
 		a.read, a.isRepeated = a.Started, true
+	case !a.isRepeated && a.turn.mayBeOvertaken() && a.request.isAbandoned(): // its sender may have sent newer input since
+		a.Age, a.isRepeated = max(a.turn.known, 1), true
 	case !a.isRepeated:
 		a.Age = a.newAge()
 	}

@@ -17,6 +17,8 @@ import (
 const (
 	retryWindow    = 24 * time.Hour // in which an identical request is a retry
 	maxRequestKeys = 200            // of one entry
+
+	statusClientGone = 499
 )
 
 // errEqualDelivered holds back the resend of a failed request.
@@ -29,6 +31,7 @@ type request struct {
 	fingerprint string // constant
 	fromSender  bool   // it is no resend
 	hasOwnID    bool   // see [service.Identity.Repeatable]
+	arrived     time.Time
 	senderWaits func() bool
 	writtenKeys func() []uint64 // nil if entry has them
 	deactivate  func()
@@ -43,6 +46,12 @@ type request struct {
 // isRetry reports whether a sender repeats a request for which it has received no success.
 func (r *request) isRetry() bool { return r != nil && r.fromSender && r.claimed }
 
+// isIdentified reports whether a sender has given the request an ID, so that a repetition is never another order.
+func (r *request) isIdentified() bool { return r != nil && r.fromSender && r.hasOwnID }
+
+// isAbandoned reports whether the sender has stopped waiting.
+func (r *request) isAbandoned() bool { return r != nil && r.fromSender && !r.senderWaits() }
+
 func (r *request) isOvertaken() bool { return r != nil && r.overtaken }
 
 // joinRequest gives the attempt at a synchronous request the run of the identical one that it repeats, if any.
@@ -52,7 +61,7 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 		return nil
 	}
 	now := l.cfg.Now()
-	r := &request{fromSender: c.RepeatID == "", hasOwnID: c.Identity.Repeatable, deactivate: func() {}}
+	r := &request{fromSender: c.RepeatID == "", hasOwnID: c.Identity.Repeatable, arrived: time.Now(), deactivate: func() {}}
 	r.entry = requestEntry{Key: a.key, Service: c.Service, RequestID: c.Identity.ID, Started: now, Sent: now, Call: a.ID, Node: l.cfg.Node}
 	r.senderWaits = func() bool { return r.fromSender && !front.ClientGone(ctx) }
 	if r.fromSender {
@@ -68,8 +77,12 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 		return nil
 	}
 	a.request = r
+	err := l.claimRun(ctx, a)
+	if errors.Is(err, errRedundant) {
+		return service.Errorf(statusClientGone, service.CodeCanceled, "%v", err)
+	}
 	c.AtEnd(func() { l.endRequest(context.WithoutCancel(ctx), a) })
-	switch err := l.claimRun(ctx, a); {
+	switch {
 	case errors.Is(err, errEqualDelivered):
 		return service.Errorf(http.StatusUnprocessableEntity, todo.CodeHeldBack, "%v", err)
 	case err != nil:
@@ -79,7 +92,7 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 		c.Identity.ID, c.Identity.Repeatable = r.entry.RequestID, true
 		a.linkMessage()
 	case !r.claimed:
-		r.deactivate = l.activate(r.fingerprint, &activeRequest{a.key, r.senderWaits})
+		r.deactivate = l.activate(r.fingerprint, &activeRequest{a.key, r.senderWaits, r.arrived})
 		r.writtenKeys = a.announcedKeys
 	}
 	return nil

@@ -10,8 +10,12 @@ import (
 
 const requestPoll = 50 * time.Millisecond
 
-// errRunActive means that the run which an attempt may have to continue has not settled yet.
-var errRunActive = errors.New("an identical request is still being processed")
+var (
+	// errRunActive means that the run which an attempt may have to continue has not settled yet.
+	errRunActive = errors.New("an identical request is still being processed")
+	// errRedundant ends a retry that nobody waits for. A further retry may complete the run, and it would then start another.
+	errRedundant = errors.New("the sender gave up while an identical request was being processed; that request delivers the records")
+)
 
 // claimRun makes an attempt the only one that continues an unanswered run, if there is one. It waits while that is
 // not known.
@@ -21,13 +25,16 @@ func (l *Ledger) claimRun(ctx context.Context, a *attempt) error {
 		if !errors.Is(err, errRunActive) || l.cfg.ODBDown() || !backoff.Sleep(ctx, requestPoll) {
 			return err
 		}
+		if a.request.isAbandoned() {
+			return errRedundant
+		}
 	}
 }
 
 func (l *Ledger) tryClaim(ctx context.Context, a *attempt) error {
 	r := a.request
-	for key, senderWaits := range l.localRuns(r.fingerprint) { // these may have no entry yet
-		if key == a.key || r.fromSender && !senderWaits {
+	for key, run := range l.localRuns(r.fingerprint) { // these may have no entry yet
+		if key == a.key || r.fromSender && !run.isAnotherOrder(r.arrived) {
 			return errRunActive
 		}
 	}
@@ -72,8 +79,8 @@ func (l *Ledger) openRequests(ctx context.Context, a *attempt, entries []request
 			}
 			runs[entry.Node] = active
 		}
-		senderWaits, isActive := runs[entry.Node][entry.Key]
-		if senderWaits && !isOwn {
+		run, isActive := runs[entry.Node][entry.Key]
+		if run.isAnotherOrder(a.request.arrived) && !isOwn {
 			continue
 		}
 		if isActive {
@@ -104,7 +111,7 @@ func (l *Ledger) claim(ctx context.Context, a *attempt, entry requestEntry) erro
 	}
 	var deactivate func()
 	replaced, err := l.replaceRequest(ctx, a, entry, func() requestEntry {
-		deactivate = l.activate(r.fingerprint, &activeRequest{next.Key, r.senderWaits}) // before another node can ask
+		deactivate = l.activate(r.fingerprint, &activeRequest{next.Key, r.senderWaits, r.arrived}) // before another node can ask
 		return next
 	})
 	switch {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/peer"
@@ -12,14 +13,30 @@ import (
 // requestsPath is the peer route that returns the [activeRuns] of a fingerprint.
 const requestsPath = "/integrations/requests"
 
-// activeRuns has the keys of the runs that a node is processing or has yet to store. The value is true
-// while the sender waits for the response.
-type activeRuns map[string]bool
+const (
+	senderPatience = 400 * time.Millisecond // no sender is known to have given up sooner
+	departureDelay = 500 * time.Millisecond // until a node knows that one has
+)
+
+// activeRuns has the runs that a node is processing or has yet to store, by key.
+type activeRuns map[string]activeRun
+
+type activeRun struct {
+	SenderWaits bool `json:"sender_waits"`
+	IsSlow      bool `json:"is_slow"` // its sender may just have given up
+}
+
+// isAnotherOrder reports whether an identical request that arrived at a time is not the retry of the run. A retry can
+// arrive before the disconnect that has caused it.
+func (r activeRun) isAnotherOrder(arrived time.Time) bool {
+	return r.SenderWaits && (!r.IsSlow || time.Since(arrived) > departureDelay)
+}
 
 // activeRequest is an attempt at a synchronous request on this node.
 type activeRequest struct {
 	key         string
 	senderWaits func() bool
+	arrived     time.Time
 }
 
 // Handle registers the route that other nodes call.
@@ -50,11 +67,11 @@ func (l *Ledger) localRuns(fingerprint string) activeRuns {
 	runs := activeRuns{}
 	for key, p := range l.unsaved {
 		if p.request != nil && p.request.fingerprint == fingerprint {
-			runs[key] = false
+			runs[key] = activeRun{}
 		}
 	}
 	for _, r := range l.requests[fingerprint] {
-		runs[r.key] = r.senderWaits()
+		runs[r.key] = activeRun{SenderWaits: r.senderWaits(), IsSlow: time.Since(r.arrived) > senderPatience}
 	}
 	return runs
 }

@@ -33,6 +33,7 @@ type tenure struct {
 	ledger      *Ledger
 	integration string
 	held        *lease.Held
+	inherited   int64 // earlier tenures have given no higher age
 
 	mu         sync.Mutex
 	stored     ageState
@@ -50,7 +51,7 @@ func (l *Ledger) openTenure(ctx context.Context, integration string, held *lease
 		return nil, err
 	}
 	l.unloadWrites(integration)
-	t := &tenure{ledger: l, integration: integration, held: held, last: previous.Highest, unresolved: previous.Highest}
+	t := &tenure{ledger: l, integration: integration, held: held, inherited: previous.Highest, last: previous.Highest, unresolved: previous.Highest}
 	if previous.Opened == 0 || l.hasOlderMember() {
 		return t, nil
 	}

@@ -16,10 +16,14 @@ type turn struct {
 	queue  *turnQueue
 	tenure *tenure         // nil until the attempt is admitted; constant afterwards
 	age    int64           // of its input, if that is new
+	known  int64           // the highest age that this node had given when the attempt arrived
 	keys   map[uint64]bool // all that it writes; nil while it may write any
 }
 
 func (t *turn) isAdmitted() bool { return t.tenure != nil }
+
+// mayBeOvertaken reports whether another node may have admitted input that arrived after the turn.
+func (t *turn) mayBeOvertaken() bool { return t != nil && t.tenure.inherited > t.known }
 
 // isFree reports whether no earlier attempt can still write one of the turn's keys.
 func (t *turn) isFree() bool {

@@ -37,6 +37,7 @@ type turnQueue struct {
 	stop    func()        // ends the keeper
 	stopped chan struct{} // closed when the latest keeper has released the lease
 	serving bool
+	highest int64 // the latest age that this node has given
 	yielded time.Time
 	failure error // why the last tenure could not admit an attempt
 }
@@ -66,7 +67,7 @@ func (q *turnQueue) update(change func()) {
 // add appends a turn, and makes sure that a keeper competes for the lease.
 func (q *turnQueue) add(t *turn) {
 	q.update(func() {
-		q.turns = append(q.turns, t)
+		q.turns, t.known = append(q.turns, t), q.highest
 		if q.keeper == nil {
 			q.startKeeper()
 		}
@@ -153,6 +154,7 @@ func (q *turnQueue) giveAges(ctx context.Context, t *tenure, waiting []*turn) er
 	q.update(func() {
 		for i, one := range waiting {
 			one.tenure, one.age = t, first+int64(i)
+			q.highest = one.age
 		}
 	})
 	return nil
