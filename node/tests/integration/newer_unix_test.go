@@ -34,10 +34,21 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 		return shop
 	}
 
-	// The request that is under way at the freeze arrives last, so its key must not stay remembered.
-	shop := deploy("frozen", shopRemembers, shopPosts)
-	hasArrived, proceed := shop.hold(t, "B=1")
+	// Events take no turns, so a slow one delays no other node.
+	shop := deploy("events", shopPosts)
+	hasArrived, proceed := shop.hold(t, "A=1")
 	var sender sync.WaitGroup
+	sender.Go(func() { sites[0].sendPrices(http.StatusOK, "A=1") })
+	testkit.Eventually(t, "the first event is under way", hasArrived)
+	sites[1].sendPrices(http.StatusOK, "A=2")
+	sites[2].sendPrices(http.StatusOK, "A=3")
+	proceed()
+	sender.Wait()
+	sites[0].shopHas(shop, "A=2 A=3 A=1")
+
+	// The request that is under way at the freeze arrives last, so its key must not stay remembered.
+	shop = deploy("frozen", shopRemembers, shopPosts)
+	hasArrived, proceed = shop.hold(t, "B=1")
 	sender.Go(func() { sites[2].sendPrices(http.StatusServiceUnavailable, "A=1", "B=1", "C=1") })
 	testkit.Eventually(t, "the second price is under way", hasArrived)
 	fleet.Boxes[2].Freeze()

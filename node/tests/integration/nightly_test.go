@@ -82,8 +82,13 @@ func (s *site) deployNightly(generator string, replacements ...string) {
 	s.t.Helper()
 	s.name, s.in = "nightly", filepath.Join(s.Dir, "files", "nightly")
 	s.Apply("{kind: outgoing, name: nightly, spec: {type: folder, folder: {root: nightly}}}")
+	s.deployWith(generator, strings.NewReplacer(replacements...).Replace(s.read("testdata", "nightly.yaml")))
+}
+
+// deployWith deploys the package that a binary generates from a model with the site's name.
+func (s *site) deployWith(generator, text string) {
+	s.t.Helper()
 	dir := filepath.Join(s.t.TempDir(), s.name)
-	text := strings.NewReplacer(replacements...).Replace(s.read("testdata", "nightly.yaml"))
 	s.must(os.Mkdir(dir, 0o700))
 	s.must(os.WriteFile(filepath.Join(dir, "integration.yaml"), []byte(text), 0o600))
 	for _, args := range [][]string{{"generate", dir}, {"deploy", dir}, {"apply", "-f", filepath.Join(dir, "definitions.yaml")}} {
