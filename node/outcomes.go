@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/runtime/mails"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/service"
@@ -27,13 +28,14 @@ func (n *Node) newOutcomes() *outcomes.Ledger {
 		AdmitResults: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.SafeDefaults, "the result")
 		},
-		AdmitMailGroups: func(ctx context.Context) error {
+		AdmitGroups: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.SafeDefaults, "the record")
 		},
 		ContentRule:     func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
+		Question:        mails.Question,
 		CheckToolResult: n.checkToolResult,
 	})
 }
 
 // trackers returns what records the outcomes of the invoker's calls.
-func (n *Node) trackers() service.Outcomes { return n.outcomes }
+func (n *Node) trackers() service.Outcomes { return mails.New(n.outcomes, n.log) }

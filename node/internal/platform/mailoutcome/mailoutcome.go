@@ -1,11 +1,10 @@
 // Package mailoutcome is the contract between connectors and the record of who has received a mail or an HL7 message.
-// It stores nothing itself; package outcomes implements it.
+// It stores nothing itself; package mails implements it.
 package mailoutcome
 
 import (
 	"context"
 	"net/http"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/service"
@@ -45,7 +44,7 @@ type Transaction struct {
 	Wait       time.Duration // the longest time until its outcome is reported
 }
 
-// The reasons in the errors of unknown outcomes. Stored messages have only this text, so it must not change.
+// The reasons in the errors of unknown outcomes. Rejected records have only this text, so it must not change.
 const (
 	unconfirmed    = "the server did not confirm the mail, so it may have been sent"
 	unacknowledged = "the receiver did not acknowledge the message, so it may have it"
@@ -53,11 +52,6 @@ const (
 	// MayRepeat is the reason of a mail that resembles a settled one.
 	MayRepeat = "the mail was held back, because it may be the settled one with other content; settle it if it is the same mail, and release it to send it"
 )
-
-// IsUnknown reports whether the text of an error is that of a mail or HL7 message with an unknown outcome.
-func IsUnknown(text string) bool {
-	return strings.Contains(text, unconfirmed) || strings.Contains(text, unacknowledged) || strings.Contains(text, MayRepeat)
-}
 
 // Unknown returns the error of a mail whose unknown outcome is recorded. Its status forbids a retry.
 func Unknown(connection string) *service.Error {

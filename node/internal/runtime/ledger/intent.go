@@ -138,15 +138,14 @@ func (l *Ledger) storeIntent(ctx context.Context, a *attempt, in *intentArgs) (e
 			a.endIntent()
 		}
 	}()
-	tracker := outcomes.Of(a.call)
 	// This run would read the rows of another one's unconfirmed transaction again.
 	if rereads := in.Rereads || a.remembers && a.Bulk && a.claim == nil; rereads && !a.intents.hasAnnounced {
-		if err := tracker.RequireDecided(ctx, a.call.Service, in.Connection); err != nil {
+		if err := requireDecidedCommits(ctx, a.call, in.Connection); err != nil {
 			return err
 		}
 	}
 	a.intents.hasAnnounced = true
-	tracker.AnnounceEffect(ctx)
+	outcomes.Of(a.call).Announce(ctx)
 	if !a.continuesAfterCrash() {
 		return nil
 	}
@@ -172,13 +171,13 @@ func (l *Ledger) resumeIntent(ctx context.Context, a *attempt, out *begun) error
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		if a.Intent != nil && a.Intent.own != nil {
-			_ = tracker.LeaveUnknown(ctx, a.effect()) // the call has its own error
+			_ = a.unconfirmedCommit(tracker).leaveUnknown(ctx) // the call has its own error
 		}
 	})
 	if a.Intent == nil {
 		return nil
 	}
-	committed, err := tracker.Happened(ctx, a.effect())
+	committed, err := a.unconfirmedCommit(tracker).happened(ctx)
 	if err == nil {
 		err = l.closeIntent(ctx, a, committed)
 	}
@@ -217,8 +216,8 @@ func (l *Ledger) closeIntent(ctx context.Context, a *attempt, committed bool) er
 	return nil
 }
 
-// effect describes the intent as an unknown outcome.
-func (a *attempt) effect() outcomes.Effect {
+// unconfirmedCommit describes the intent as an unknown outcome.
+func (a *attempt) unconfirmedCommit(tracker *outcomes.Tracker) unconfirmedCommit {
 	in, input := a.Intent, cmp.Or(a.file, a.origin.CID)
 	rows, first, last := strconv.Itoa(in.Rows), strconv.Itoa(in.FirstLine), strconv.Itoa(in.LastLine)
 	q := outcomes.Question{Kind: "commit", NoResend: in.Partial}
@@ -236,5 +235,8 @@ func (a *attempt) effect() outcomes.Effect {
 			Cause: base.NewCause(base.CauseRowsRemain, "input", input, "line", first),
 		}
 	}
-	return outcomes.Effect{Key: in.ID, Service: a.call.Service, Connection: in.Connection, Target: in.Tables, Value: in.FirstRow, At: in.At, Question: q}
+	parts := []string{in.Connection}
+	return unconfirmedCommit{tracker: tracker, key: outcomes.Digest(in.ID), question: q, intent: outcomes.Intent{
+		Service: a.call.Service, Connection: in.Connection, Target: in.Tables, Parts: parts, AllParts: parts, At: in.At, Value: in.FirstRow,
+	}}
 }

@@ -4,14 +4,15 @@ import (
 	"context"
 	"encoding/json"
 
+	"signalbox.internal/node/internal/runtime/mails"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )
 
 // mailRun describes an attempt for the records of its mails. The caller holds a.mu.
-func (l *Ledger) mailRun(a *attempt) outcomes.MailRun {
-	run := outcomes.MailRun{ID: a.ID, Started: a.Started, Resumed: a.stored}
+func (l *Ledger) mailRun(a *attempt) outcomes.Run {
+	run := outcomes.Run{ID: a.ID, Started: a.Started, Resumed: a.stored}
 	if a.claim != nil {
 		run.Record = outcomes.RejectedRecord{CID: a.claim.CID, Service: a.claim.Service}
 	}
@@ -33,7 +34,7 @@ func (a *attempt) linkMails(ctx context.Context, rejected []rejection) (map[stri
 			continue
 		}
 		cids[r.ID] = trace.NewCID()
-		if err := outcomes.Of(a.call).AddRejected(ctx, r.Mail, outcomes.RejectedRecord{CID: cids[r.ID], Service: a.origin.Service}); err != nil {
+		if err := mails.Of(a.call).AddRejected(ctx, r.Mail, outcomes.RejectedRecord{CID: cids[r.ID], Service: a.origin.Service}); err != nil {
 			return nil, err
 		}
 	}
@@ -47,7 +48,7 @@ func mailed(ctx context.Context, c *service.Call, args json.RawMessage) (any, er
 	if err := service.DecodeArgs("integration.mailed", args, &in); err != nil {
 		return nil, err
 	}
-	return outcomes.Of(c).Mailed(ctx, in.MessageID)
+	return mails.Of(c).Mailed(ctx, in.MessageID)
 }
 
 func hasUnknownMail(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
@@ -57,7 +58,7 @@ func hasUnknownMail(ctx context.Context, c *service.Call, args json.RawMessage) 
 	if err := service.DecodeArgs("integration.hasUnknownMail", args, &in); err != nil {
 		return nil, err
 	}
-	found, err := outcomes.Of(c).HasUnknownMail(ctx, c.Service, in.Connection)
+	found, err := mails.Of(c).HasUnknown(ctx, c.Service, in.Connection)
 	if err != nil {
 		return nil, unavailable(err)
 	}

@@ -3,21 +3,18 @@ package outcomes
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"slices"
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
-	"signalbox.internal/node/internal/platform/mailoutcome"
-	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
-// maxStoredCorrections is how many mails of one call store its corrected input. A file can have thousands.
+// maxStoredCorrections is how many effects of one call store its corrected input. A file can have thousands.
 const maxStoredCorrections = 20
 
-// correction is the edited input from which an unconfirmed mail or HL7 message was generated.
+// correction is the edited input from which an unconfirmed effect was generated.
 type correction struct {
 	input *string // nil if it was not stored, or cannot be decrypted
 }
@@ -27,17 +24,17 @@ func (t *Tracker) isCorrection() bool {
 	return t.root.Exchange != nil && t.root.Exchange.Correction != nil
 }
 
-// noteCorrection adds the call's corrected input to the details of a mail. A failed message retains only the
+// noteCorrection adds the call's corrected input to the details of an effect. A failed message retains only the
 // original, which a decision must not send.
 func (t *Tracker) noteCorrection(d *details) {
 	if !t.isCorrection() {
 		return
 	}
-	d.Mail.Corrected = t.mailMessage().Identity
+	d.Effect.Corrected = t.waiter().Identity
 	count := 0
 	t.update(func() {
-		t.mails.corrected++
-		count = t.mails.corrected
+		t.effects.corrected++
+		count = t.effects.corrected
 	})
 	if edited := t.root.Exchange.Correction.Edited; !d.Hidden && utf8.Valid(edited) && count <= maxStoredCorrections {
 		d.Correction = edited
@@ -46,8 +43,8 @@ func (t *Tracker) noteCorrection(d *details) {
 
 // correctionOf returns nil unless a corrected message waits for the record.
 func (l *Ledger) correctionOf(ctx context.Context, d details) *correction {
-	isCorrected := func(m messageRef) bool { return m.Identity == d.Mail.Corrected }
-	if d.Mail.Corrected == "" || !slices.ContainsFunc(d.Messages, isCorrected) {
+	isCorrected := func(m messageRef) bool { return m.Identity == d.Effect.Corrected }
+	if d.Effect.Corrected == "" || !slices.ContainsFunc(d.Messages, isCorrected) {
 		return nil
 	}
 	l.decrypt(ctx, &d)
@@ -73,24 +70,4 @@ func (d Decision) resend(ctx context.Context, log Messages, ids []string, accoun
 		return out, fmt.Errorf("message %s was not resent: %w; %s", ids[0], err, advice)
 	}
 	return out, nil
-}
-
-// requireDecidedOriginal fails a correction while an HL7 receiver may have the original, whose record has another key.
-func (t *Tracker) requireDecidedOriginal(ctx context.Context, connection string) error {
-	if !t.isCorrection() {
-		return nil
-	}
-	isOriginal := func(m messageRef) bool { return m.Identity == t.message.Identity || m.CID == t.message.CID }
-	undecided := false
-	_, err := t.ledger.eachUnknown(ctx, func(_ string, _ odb.Once, d *details) {
-		isHL7 := d.Mail != nil && d.Mail.HL7 && d.Connection == connection
-		undecided = undecided || isHL7 && slices.ContainsFunc(d.Messages, isOriginal)
-	})
-	if err != nil {
-		return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "cannot check whether the receiver may have the original message: %v", err)
-	}
-	if undecided {
-		return mailoutcome.UnknownHL7(connection)
-	}
-	return nil
 }

@@ -22,22 +22,26 @@ func correctionKey(m messageRef) string {
 	return retainedKey(ReservedPrefix+"correction", digest(m.CID, m.Service, m.Source))
 }
 
-// markCorrection stores the mark, if the call is a correction. mail is the key of the mail that it is about to send, if any.
-func (t *Tracker) markCorrection(ctx context.Context, mail string) {
+// markCorrection stores the mark, if the call is a correction. effect is the stored key of the one that follows, if any.
+func (t *Tracker) markCorrection(ctx context.Context, effect string) {
 	if !t.isCorrection() {
 		return
 	}
-	l, message := t.ledger, t.mailMessage()
+	l, message := t.ledger, t.waiter()
 	earlier := l.lookUp(ctx, correctionKey(message))
 	d := detailsOf(earlier)
-	d.At, d.LastMail = l.cfg.Now(), cmp.Or(mail, d.LastMail)
+	d.At, d.LastEffect = l.cfg.Now(), cmp.Or(effect, d.LastEffect)
 	d.addMessage(message)
-	mark := odb.Once{Key: correctionKey(message), Holder: cmp.Or(earlier.Holder, odb.NewID()), State: odb.OnceDone, Left: forever, Answer: d.encode()}
+	mark := odb.Once{Key: correctionKey(message), Holder: cmp.Or(earlier.Holder, odb.NewID()), State: odb.OnceDone, Left: Forever, Answer: d.encode()}
 	l.put(ctx, odb.OnceChange{To: mark}, false)
 	if earlier.State == "" && !l.bypassODB.Load() {
-		t.update(func() { t.mails.ownMark = &mark })
+		t.update(func() { t.effects.ownMark = &mark })
 	}
 }
+
+// Announce must precede an operation whose intent the caller stores itself. It writes to the ODB only for a corrected
+// message. t can be nil.
+func (t *Tracker) Announce(ctx context.Context) { t.markBeforeWrite(ctx) }
 
 // markBeforeWrite stores the mark before the call's first device write or function of ctx.once. The caller does not hold t.mu.
 func (t *Tracker) markBeforeWrite(ctx context.Context) {
@@ -62,25 +66,25 @@ func (t *Tracker) endCorrection(ctx context.Context, failed bool) {
 	switch {
 	case failed && hasOtherUnknown:
 		t.markCorrection(ctx, "")
-	case t.mails.ownMark != nil && len(t.mails.unknown) == 0:
-		t.ledger.put(ctx, deletion(*t.mails.ownMark), false)
+	case t.effects.ownMark != nil && len(t.effects.unknown) == 0:
+		t.ledger.put(ctx, deletion(*t.effects.ownMark), false)
 	}
 }
 
-// requireNoInterruptedCorrection fails a correction if a node has crashed while it sent a mail of an earlier one. That
-// mail then becomes an unknown outcome, although its record has not expired yet.
-func (t *Tracker) requireNoInterruptedCorrection(ctx context.Context) error {
-	isFirstMail := false
-	t.update(func() { isFirstMail = t.mails.corrected == 0 })
-	if !t.isCorrection() || !isFirstMail {
+// InterruptedCorrection returns the open effect of an earlier correction, or nil. There is one if a node has crashed
+// during it. A correction must await that before its own first intent, although its record has not expired yet.
+func (t *Tracker) InterruptedCorrection(ctx context.Context) *Effect {
+	isFirst := false
+	t.update(func() { isFirst = t.effects.corrected == 0 })
+	if !t.isCorrection() || !isFirst {
 		return nil
 	}
-	key := detailsOf(t.ledger.lookUp(ctx, correctionKey(t.mailMessage()))).LastMail
+	key := detailsOf(t.ledger.lookUp(ctx, correctionKey(t.waiter()))).LastEffect
 	if key == "" {
 		return nil
 	}
-	if o := t.ledger.lookUp(ctx, key); o.State == odb.OnceBegun || o.State == odb.OnceLost {
-		return t.awaitMail(ctx, o)
+	if e := t.effectOf(key, t.ledger.lookUp(ctx, key)); e.IsOpen() {
+		return e
 	}
 	return nil
 }

@@ -42,8 +42,8 @@ type Decision struct {
 // unless in.Force replaces the result of ctx.once.
 func (l *Ledger) Settle(ctx context.Context, in api.OnceDecision) (Decision, error) {
 	const op = "settle"
-	if isMail(in.Key) {
-		return l.decideMail(ctx, op, in, true)
+	if isEffect(in.Key) {
+		return l.decideEffect(ctx, op, in, true)
 	}
 	var result bytes.Buffer
 	if !isWrite(in.Key) && (json.Compact(&result, in.Result) != nil || result.Len() > odb.MaxOnceAnswer || !utf8.Valid(in.Result)) {
@@ -101,8 +101,8 @@ func (l *Ledger) Release(ctx context.Context, in api.OnceDecision) (Decision, er
 	if len(in.Result) > 0 {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "an operation that did not happen has no result; settle the key to store one")
 	}
-	if isMail(in.Key) {
-		return l.decideMail(ctx, op, in, false)
+	if isEffect(in.Key) {
+		return l.decideEffect(ctx, op, in, false)
 	}
 	o, err := l.undecided(ctx, op, &in)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
@@ -211,8 +211,8 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string, p 
 			if !ref.matches(m) || slices.Contains(ids, m.ID) {
 				return
 			}
-			other, err := d.ledger.unknownOf(ctx, m, isWrite)
-			if other != "" {
+			unknown, err := d.ledger.unknownOf(ctx, m)
+			if other := firstOf(unknown, isWrite).Key; other != "" {
 				err = notice(base.NewCause(base.CauseWaitsForOther, "message", m.ID, "key", other), "message %s also waits for %s", m.ID, other)
 			}
 			problems = append(problems, err)

@@ -30,7 +30,7 @@ type confidential struct {
 	Text   string            `json:"text,omitempty"`   // the value as operators see it
 	Writes string            `json:"writes,omitempty"` // the list that was removed from Held or Later
 
-	Recipients string `json:"recipients,omitempty"` // of a mail's unconfirmed transaction
+	Recipients string `json:"recipients,omitempty"` // of an effect's open intent
 	Subject    string `json:"subject,omitempty"`
 	Correction []byte `json:"correction,omitempty"` // see [Tracker.noteCorrection]
 

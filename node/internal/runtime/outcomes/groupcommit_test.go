@@ -25,7 +25,7 @@ func TestGroupedChangesHaveTheirOwnResults(t *testing.T) {
 		var all sync.WaitGroup
 		g.turn <- struct{}{}
 		for i := range keys * len(holders) {
-			claim := odb.Once{Key: fmt.Sprint(len(holders), "/", i/len(holders)), Holder: holders[i%len(holders)], State: odb.OnceDone, Left: forever}
+			claim := odb.Once{Key: fmt.Sprint(len(holders), "/", i/len(holders)), Holder: holders[i%len(holders)], State: odb.OnceDone, Left: Forever}
 			all.Go(func() {
 				err := g.commit(t.Context(), odb.OnceChange{To: claim, Holders: []string{claim.Holder}})
 				if err == nil {

@@ -25,7 +25,7 @@ type Store interface {
 	RenewOnce(ctx context.Context, o odb.Once, ttl time.Duration) error
 }
 
-// Config holds the dependencies of a [Ledger]. All except Secrets and AdmitMailGroups are required.
+// Config holds the dependencies of a [Ledger]. All except Secrets, AdmitGroups and Question are required.
 type Config struct {
 	Node  string
 	Dir   string // holds records that the ODB does not have yet; created on demand
@@ -39,7 +39,9 @@ type Config struct {
 	AdmitResults    func(context.Context) error          // likewise for encrypted results of ctx.once
 	ContentRule     func(channel string) api.ContentRule // also for a job, or for "" if there is neither
 
-	AdmitMailGroups func(context.Context) error // likewise for keys that start with [Tracker.mailGroup]
+	AdmitGroups func(context.Context) error // likewise for [Tracker.ReadGroup]
+
+	Question func(Progress) Question // describes an [Effect] that has stored none
 
 	CheckToolResult func(service string, result []byte) error // says how a result violates the output type; nil accepts all
 
@@ -58,7 +60,7 @@ type Ledger struct {
 	bypassODB  atomic.Bool // a request has failed, so calls do not wait for the ODB until Run reaches it
 	active     sync.Map    // the keys and origins of the device writes of running calls
 
-	groupsMails     atomic.Bool // every member finds the records of mails by their message
+	readsGroups     atomic.Bool // every member finds effects by the prefix of their keys
 	encryptsResults atomic.Bool // every member can read encrypted results
 }
 
@@ -93,7 +95,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 		}
 		_, _ = l.admitEncryption(ctx)                                 // the outbox needs the result when the ODB is unavailable
 		_, _ = admitOnce(ctx, &l.encryptsResults, l.cfg.AdmitResults) // likewise
-		_ = l.admitMailGroups(ctx)                                    // likewise
+		_ = l.admitGroups(ctx)                                        // likewise
 		l.outbox.flush(func(c odb.OnceChange) error { return l.change(ctx, c) })
 		backoff.Sleep(ctx, time.Second)
 	}

@@ -51,21 +51,32 @@ func (l *Ledger) List(ctx context.Context, q outcomeswire.ListOnceInput, p conte
 	return out, err
 }
 
-// unknownOf returns the key of an unknown outcome of the message that isKind accepts, or "".
-func (l *Ledger) unknownOf(ctx context.Context, m api.Message, isKind func(key string) bool) (string, error) {
+// unknownOf returns the unknown outcomes of a message.
+func (l *Ledger) unknownOf(ctx context.Context, m api.Message) ([]odb.Once, error) {
 	all, err := l.lost(ctx)
-	cids := correlationIDs(m)
-	for _, o := range all {
+	return slices.DeleteFunc(all, func(o odb.Once) bool {
 		refs := detailsOf(o).Messages
 		if len(refs) == 0 { // no message has failed on it
 			r := l.describe(o)
 			refs = []messageRef{{CID: r.CID, Service: r.Service}}
 		}
-		if isKind(o.Key) && slices.ContainsFunc(refs, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) }) {
-			return o.Key, nil
+		return !namesMessage(refs, m)
+	}), err
+}
+
+// firstOf returns the first record that isKind accepts. Its key is empty if there is none.
+func firstOf(records []odb.Once, isKind func(key string) bool) odb.Once {
+	for _, o := range records {
+		if isKind(o.Key) {
+			return o
 		}
 	}
-	return "", err
+	return odb.Once{}
+}
+
+func namesMessage(refs []messageRef, m api.Message) bool {
+	cids := correlationIDs(m)
+	return slices.ContainsFunc(refs, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) })
 }
 
 func correlationIDs(m api.Message) []string {

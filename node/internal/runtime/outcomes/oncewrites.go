@@ -137,7 +137,7 @@ func (l *Ledger) decideWrite(ctx context.Context, op string, in api.OnceDecision
 	d, to := detailsOf(o), l.decided(o)
 	out := Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages}
 	d.At, d.Send = l.cfg.Now(), !happened
-	to.Left, to.Answer = forever, d.encode()
+	to.Left, to.Answer = Forever, d.encode()
 	unordered := d.Run == 0 && d.Held == "" // an earlier release has stored it
 	if unused := len(d.Messages) == 0 && d.Once == ""; unused || d.Send && (d.AtEnd || unordered) {
 		to.State = ""

@@ -14,7 +14,6 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/internal/platform/mailoutcome"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -26,12 +25,14 @@ const ReservedPrefix = "signalbox/"
 // DefaultKeep is how long the result of ctx.once is stored by default.
 const DefaultKeep = 7 * 24 * time.Hour
 
+// Forever is the expiry of a record that only a call, a decision or [Ledger.Prune] deletes.
+const Forever = 100 * 365 * 24 * time.Hour
+
 const (
 	writePrefix    = ReservedPrefix + "write/"
-	mailPrefix     = ReservedPrefix + "mail/"
+	effectPrefix   = ReservedPrefix + "mail/" // of every [Effect], because stored keys cannot change
 	retainedPrefix = ReservedPrefix + "retained/"
 	decidedPrefix  = ReservedPrefix + "decided/"
-	forever        = 100 * 365 * 24 * time.Hour
 	maxListed      = 20  // business keys, and messages, of one record
 	decidedMark    = "!" // starts the attempt in the holder of a record that an operator has decided
 )
@@ -95,9 +96,9 @@ type details struct {
 	Keep       time.Duration `json:"keep,omitempty"`
 	Messages   []messageRef  `json:"messages,omitempty"`
 
-	Mail *mailProgress `json:"mail,omitempty"`
+	Effect *Progress `json:"mail,omitempty"`
 
-	LastMail string `json:"last_mail,omitempty"` // see [Tracker.markCorrection]
+	LastEffect string `json:"last_mail,omitempty"` // see [Tracker.markCorrection]
 
 	Idempotent bool `json:"idempotent,omitempty"` // see [ToolCall.Idempotent]
 
@@ -137,10 +138,10 @@ func detailsOf(o odb.Once) (d details) {
 }
 
 func isGenerated(key string) bool {
-	return isWrite(key) || isMail(key) || isToolCall(key) || strings.HasPrefix(key, retainedPrefix)
+	return isWrite(key) || isEffect(key) || isToolCall(key) || strings.HasPrefix(key, retainedPrefix)
 }
 
-func isMail(key string) bool { return strings.HasPrefix(key, mailPrefix) }
+func isEffect(key string) bool { return strings.HasPrefix(key, effectPrefix) }
 
 func isWrite(key string) bool { return strings.HasPrefix(key, writePrefix) }
 
@@ -160,7 +161,7 @@ func retainedKey(key, identity string) string { return retainedPrefix + digest(k
 // retain stores a message's own copy of a result.
 func (l *Ledger) retain(key string, result []byte, m messageRef) odb.OnceChange {
 	d := details{At: l.cfg.Now(), Messages: []messageRef{m}, storedResult: storedResult{Result: result}}
-	return odb.OnceChange{To: odb.Once{Key: retainedKey(key, m.Identity), Holder: odb.NewID(), State: odb.OnceDone, Left: forever, Answer: d.encode()}}
+	return odb.OnceChange{To: odb.Once{Key: retainedKey(key, m.Identity), Holder: odb.NewID(), State: odb.OnceDone, Left: Forever, Answer: d.encode()}}
 }
 
 func deletion(o odb.Once) odb.OnceChange {
@@ -198,14 +199,9 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Warning: cmp.Or(d.Held, d.Later), Cause: d.cause(),
 	}
 	switch {
-	case d.question() != nil:
-		r.Kind, r.Warning, r.Cause = d.question().Kind, d.question().Warning.Text, d.question().Warning.Cause
-	case d.Mail != nil && d.Mail.HL7:
-		r.Kind = "hl7"
-	case d.Mail != nil && d.Mail.Asked:
-		r.Kind, r.Warning, r.Cause = "mail", mailoutcome.MayRepeat, base.NewCause(base.CauseMailMayRepeat)
-	case isMail(o.Key):
-		r.Kind = "mail"
+	case isEffect(o.Key):
+		q := l.questionOf(&d)
+		r.Kind, r.Warning, r.Cause = q.Kind, q.Warning.Text, q.Warning.Cause
 	case d.Shared:
 		r.Warning = "it ran together with another ctx.once, so only its own message skips its recorded device writes. Settling omits the remaining ones"
 		r.Cause = base.NewCause(base.CauseOnceShared)

@@ -53,7 +53,7 @@ func (l *Ledger) idsChange(ctx context.Context, key string, o odb.Once, ids idSe
 	d.At, d.Result = l.cfg.Now(), []byte(strings.Join(sums, ""))
 	d.Messages = append(slices.DeleteFunc(d.Messages, func(other messageRef) bool { return other == m }), m)
 	d.Messages = d.Messages[max(0, len(d.Messages)-maxListed):] // the latest attempt is the unresolved one
-	to := odb.Once{Key: key, Holder: odb.NewID(), State: odb.OnceDone, Left: forever, Answer: d.encode()}
+	to := odb.Once{Key: key, Holder: odb.NewID(), State: odb.OnceDone, Left: Forever, Answer: d.encode()}
 	return odb.OnceChange{To: to, Holders: []string{cmp.Or(o.Holder, to.Holder)}}
 }
 

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/platform/mailoutcome"
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -97,28 +96,24 @@ func unresolvedCIDs(ctx context.Context, log Messages) (map[string]bool, error) 
 	})
 }
 
-// CheckResend returns an error if m waits for a decision about a device write, or in bulk about a mail. Otherwise,
+// CheckResend returns an error if m waits for a decision about a device write, or in bulk about an effect. Otherwise,
 // the warning says what a resend may do a second time. bulk means that a filter has selected m.
 func (l *Ledger) CheckResend(ctx context.Context, m api.Message, bulk bool) (warning string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, odbWait)
 	defer cancel()
-	switch key, err := l.unknownOf(ctx, m, isWrite); {
-	case key != "":
-		return "", fmt.Errorf("the device may have executed its write; check the device, then settle or release the unknown outcome %s", key)
+	unknown, err := l.unknownOf(ctx, m)
+	write, effect := firstOf(unknown, isWrite), firstOf(unknown, isEffect)
+	switch {
+	case write.Key != "":
+		return "", fmt.Errorf("the device may have executed its write; check the device, then settle or release the unknown outcome %s", write.Key)
 	case err != nil && m.Status == http.StatusFailedDependency:
 		return "", fmt.Errorf("cannot check whether it has a write with an unknown outcome; try again when the ODB is available: %w", err)
+	case bulk && effect.Key != "": // after an error, the call itself holds the effect back
+		d := detailsOf(effect)
+		doubt := cmp.Or(l.questionOf(&d).Doubt, "its write may have taken effect; check the remote system")
+		return "", fmt.Errorf("%s, then settle or release the unknown outcome %s", doubt, effect.Key)
 	}
-	if bulk && m.Code == CodeUnknown {
-		if key, _ := l.unknownOf(ctx, m, isMail); key != "" {
-			return "", fmt.Errorf("its write may have taken effect; check the remote system, then settle or release the unknown outcome %s", key)
-		}
-	}
-	if bulk && mailoutcome.IsUnknown(m.Error) {
-		if key, _ := l.unknownOf(ctx, m, isMail); key != "" { // after an error, the call itself holds the mail back
-			return "", fmt.Errorf("its mail or HL7 message may have been sent; check whether it has arrived, then settle or release the unknown outcome %s", key)
-		}
-	}
-	if failedOnWrite(m) && !l.hasWrites(ctx, m) {
+	if l.failedOnWrite(ctx, m, effect.Key != "") && !l.hasWrites(ctx, m) {
 		if bulk {
 			return "", errors.New(unrecordedWarning + "; check the device, then resend it by its ID")
 		}
@@ -129,17 +124,31 @@ func (l *Ledger) CheckResend(ctx context.Context, m api.Message, bulk bool) (war
 
 const unrecordedWarning = "it failed after an unconfirmed device write that has no record, so a resend sends its writes again, but none of those inside a completed or settled ctx.once"
 
-// failedOnWrite reports whether a message, of any release, failed after an unconfirmed device write.
-func failedOnWrite(m api.Message) bool {
+// failedOnWrite reports whether a message, of any release, failed after an unconfirmed device write. The error of an
+// effect has the same status and code, but its record names the message until that is resolved.
+func (l *Ledger) failedOnWrite(ctx context.Context, m api.Message, awaitsEffect bool) bool {
+	if strings.Contains(m.Error, "may have executed the write") {
+		return true
+	}
 	isUnconfirmed := m.Status == http.StatusFailedDependency && m.Code == service.CodeOutgoing
-	return isUnconfirmed && !mailoutcome.IsUnknown(m.Error) || strings.Contains(m.Error, "may have executed the write")
+	return isUnconfirmed && !awaitsEffect && !m.Resolved && !l.hasEffect(ctx, m)
+}
+
+// hasEffect reports whether the record of an effect names a message. It returns false if it cannot read all of them.
+func (l *Ledger) hasEffect(ctx context.Context, m api.Message) (found bool) {
+	ctx, cancel := context.WithTimeout(ctx, odbWait/2) // the other checks need the rest
+	defer cancel()
+	_ = l.scan(ctx, effectPrefix, "", func(o odb.Once) bool {
+		found = namesMessage(detailsOf(o).Messages, m)
+		return !found
+	})
+	return found
 }
 
 func (l *Ledger) hasWrites(ctx context.Context, m api.Message) bool {
 	all, _ := l.knownWrites(ctx, math.MaxInt)
-	cids := correlationIDs(m)
 	for _, o := range all {
-		if d := detailsOf(o); (!d.Send || d.Held != "") && slices.ContainsFunc(d.Messages, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) }) {
+		if d := detailsOf(o); (!d.Send || d.Held != "") && namesMessage(d.Messages, m) {
 			return true
 		}
 	}

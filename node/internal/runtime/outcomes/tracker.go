@@ -34,9 +34,8 @@ type Tracker struct {
 	origin   string              // the identity in the keys of writes; set at the first one
 	content  string              // a digest of the message, if it has no ID
 
-	mails        trackedMails
-	earlierMails earlierMails
-	firstWrite   sync.Once // see [Tracker.markBeforeWrite]
+	effects    trackedEffects
+	firstWrite sync.Once // see [Tracker.markBeforeWrite]
 
 	usedIDs     idSet    // of the runs and signals of this call
 	idsRecord   odb.Once // in which earlier attempts have stored theirs
@@ -48,7 +47,7 @@ type Tracker struct {
 func (l *Ledger) Track(root *service.Call) service.Tracker {
 	m := messageRef{CID: root.CID, Service: root.Service, Resend: root.Channel != "alert", Run: runOf(root)}
 	t := &Tracker{ledger: l, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, progress: map[string]progress{}, usedIDs: idSet{}}
-	t.mails = trackedMails{equal: map[string]int{}, unknown: map[string]bool{}, failed: map[string]*mailRecord{}}
+	t.effects.unknown = map[string]bool{}
 	if t.resent {
 		m.CID = root.RepeatID
 	}
@@ -81,11 +80,15 @@ func (l *Ledger) channelID(name string) string {
 	return name
 }
 
-// Of returns the tracker of a call, or nil.
+// Of returns the tracker of a call, or nil. A feature's tracker can embed it.
 func Of(c *service.Call) *Tracker {
-	t, _ := c.Tracker().(*Tracker)
-	return t
+	if t, ok := c.Tracker().(interface{ core() *Tracker }); ok {
+		return t.core()
+	}
+	return nil
 }
+
+func (t *Tracker) core() *Tracker { return t }
 
 func (t *Tracker) update(change func()) {
 	if t == nil {
@@ -126,11 +129,10 @@ func (t *Tracker) End(ctx context.Context, failed bool) {
 	t.update(func() { t.ended = true })
 	l := t.ledger
 	t.reportResults(ctx)
-	t.reportUnknownMails(ctx)
+	t.reportUnknownEffects(ctx)
 	t.endCorrection(ctx, failed)
 	t.endWrites(ctx, failed)
 	t.endIDs(ctx, failed)
-	t.endMails(ctx, failed)
 	for key, d := range t.lost {
 		if err := l.briefly(ctx, func(ctx context.Context) error { return t.describeLost(ctx, key, d, failed) }); err != nil {
 			l.cfg.Log.WarnContext(ctx, "cannot store the details of an unknown outcome", "key", key, "cid", t.root.CID, "error", err)

@@ -29,7 +29,7 @@ func (w *write) unknown() bool { return w.State == odb.OnceBegun || w.State == o
 func (w *write) unmatched() bool { return w.earlier && !w.matched && w.State == odb.OnceDone }
 
 func (w *write) change(state odb.OnceState, otherHolders ...string) odb.OnceChange {
-	w.State, w.Left, w.Answer = state, forever, w.details.encode()
+	w.State, w.Left, w.Answer = state, Forever, w.details.encode()
 	if state == odb.OnceBegun {
 		w.Left = writeTime
 	}

@@ -4,12 +4,11 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
-// decideMail records whether the recipients of a mail's unconfirmed transaction have it.
-func (l *Ledger) decideMail(ctx context.Context, op string, in api.OnceDecision, sent bool) (Decision, error) {
+// decideEffect records whether the open intent of an effect has happened.
+func (l *Ledger) decideEffect(ctx context.Context, op string, in api.OnceDecision, happened bool) (Decision, error) {
 	if len(in.Result) > 0 && string(in.Result) != "null" {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "this operation has no result; omit it")
 	}
@@ -20,23 +19,34 @@ func (l *Ledger) decideMail(ctx context.Context, op string, in api.OnceDecision,
 	if o.State != odb.OnceLost {
 		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "the server has confirmed it, or another operator has settled or released it")
 	}
-	d, to := mailDetailsOf(o), l.decided(o)
+	d, to := effectDetailsOf(o), l.decided(o)
 	corrected := l.correctionOf(ctx, d)
-	d.resolve(sent)
-	d.Mail.Settled = sent
+	d.resolve(happened)
+	d.Effect.Settled = happened
 	d.At = l.cfg.Now()
-	to.Left, to.Answer = forever, d.encode()
+	to.Left, to.Answer = Forever, d.encode()
 	out := Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages, correction: corrected}
-	switch q := d.question(); {
-	case sent:
-	case q != nil:
+	if !happened {
+		q := l.questionOf(&d)
 		out.unawaited = &q.Unawaited
 		if q.NoResend {
 			out.waiting = nil
 		}
-	default:
-		out.unawaited = notice(base.NewCause(base.CauseMailNotAwaited),
-			"no failed message or rejected record has this mail or HL7 message; a run that is still in progress sends it, and otherwise you must send it again yourself")
 	}
 	return out, l.commit(ctx, op, in, o, []odb.OnceChange{{From: &o, To: to}})
+}
+
+// questionOf returns what an operator sees of an effect.
+func (l *Ledger) questionOf(d *details) Question {
+	var p Progress
+	if d.Effect != nil {
+		p = *d.Effect
+	}
+	switch {
+	case p.Question != nil:
+		return *p.Question
+	case l.cfg.Question != nil:
+		return l.cfg.Question(p)
+	}
+	return Question{}
 }

@@ -1,32 +1,52 @@
-package outcomes
+package mails
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/platform/mailoutcome"
 	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/outcomes/outcomestest"
 	"signalbox.internal/node/service"
+	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/odb"
 )
 
 // inbox is the recipient of a service's mails.
 type inbox struct {
 	t      *testing.T
-	ledger *Ledger
+	cfg    outcomes.Config
+	ledger *outcomes.Ledger
 	texts  []string
 }
 
 func newInbox(t *testing.T) *inbox {
 	t.Helper()
-	l := newLedger(openODB(t), t.TempDir())
-	l.cfg.AdmitMailGroups = func(context.Context) error { return nil }
-	return &inbox{t: t, ledger: l}
+	cfg := outcomestest.Config(t)
+	cfg.Question = Question
+	return &inbox{t: t, cfg: cfg, ledger: outcomes.New(cfg)}
+}
+
+// listLost waits until a ledger lists so many unknown outcomes.
+func listLost(t *testing.T, l *outcomes.Ledger, want int) (lost []api.OnceRecord) {
+	t.Helper()
+	testkit.Eventually(t, fmt.Sprintf("%d unknown outcomes are listed", want), func() bool {
+		page, err := l.List(t.Context(), outcomeswire.ListOnceInput{Lost: true, Limit: 10}, content.For(odb.Admin, odb.Admin))
+		lost = page.Items
+		return err == nil && len(lost) == want
+	})
+	return lost
 }
 
 // mailCall is one delivery of a message. It has crashed unless end is called.
@@ -38,8 +58,8 @@ type mailCall struct {
 }
 
 func (b *inbox) deliver(queueEntry string) mailCall {
-	c := delivery()
-	tracker, _ := b.ledger.Track(c).(*Tracker)
+	c := &service.Call{CID: odb.NewID(), Service: "s", Message: &service.Message{ID: "m", Source: "in"}}
+	tracker, _ := New(b.ledger, b.cfg.Log).Track(c).(*Tracker)
 	return mailCall{b, c, tracker, queueEntry}
 }
 
@@ -68,8 +88,8 @@ func (c mailCall) send(text string, outcome service.WriteOutcome) error {
 	return nil
 }
 
-func (c mailCall) mail(text string, outcomes ...service.WriteOutcome) mailCall {
-	for _, o := range outcomes {
+func (c mailCall) mail(text string, results ...service.WriteOutcome) mailCall {
+	for _, o := range results {
 		_ = c.send(text, o) // the service catches the error
 	}
 	return c
@@ -165,31 +185,49 @@ func TestUnconfirmedMailAfterAStartWithoutTheODB(t *testing.T) {
 	for name, hasReachedODB := range map[string]bool{"first start": false, "restart": true} {
 		t.Run(name, func(t *testing.T) {
 			b := newInbox(t)
-			online, offline := b.ledger.cfg, b.ledger.cfg
+			online, offline := b.cfg, b.cfg
 			offline.Admit = func(context.Context) error { return errors.New("no quorum") }
-			offline.AdmitMailGroups = offline.Admit
-			b.ledger = New(offline)
-			b.ledger.groupsMails.Store(hasReachedODB)
+			offline.AdmitGroups = offline.Admit
+			first := offline
+			if hasReachedODB {
+				first.AdmitGroups = online.AdmitGroups
+			}
+			b.ledger = outcomes.New(first)
 			b.deliver("").mail("a", unconfirmed).end(true)
-			for _, cfg := range []Config{offline, online} {
-				b.ledger = New(cfg)
+			for _, cfg := range []outcomes.Config{offline, online} {
+				b.ledger = outcomes.New(cfg)
 				if err := b.deliver("").send("a", confirmed); err == nil || service.AsError(err).Status != http.StatusFailedDependency {
 					t.Errorf("the retry returned %v; want the status 424", err)
 				}
 			}
 			b.want("[a]")
+			var running sync.WaitGroup
+			running.Go(func() { _ = b.ledger.Run(t.Context()) }) // it moves the local record to the ODB
+			t.Cleanup(running.Wait)
 			listLost(t, b.ledger, 1)
 		})
 	}
 }
 
 func TestStoredErrorsOfMailsAreNoDeviceWrites(t *testing.T) {
-	for _, text := range []string{
-		"smtp: the server did not confirm the mail, so it may have been sent; check whether it has arrived",
-		"lab: the receiver did not acknowledge the message, so it may have it; check there",
-	} {
-		if failedOnWrite(api.Message{Status: http.StatusFailedDependency, Code: service.CodeOutgoing, Error: text}) {
-			t.Errorf("%q counts as a device write", text)
+	b := newInbox(t)
+	c := b.deliver("").mail("a", unconfirmed)
+	c.end(true)
+	m := api.Message{CID: c.call.CID, Service: "s", Source: "m", At: time.Now(), Status: http.StatusFailedDependency, Code: service.CodeOutgoing, Error: "any text"}
+	wantNoWarning := func(bulk bool) {
+		t.Helper()
+		if warning, err := b.ledger.CheckResend(t.Context(), m, bulk); warning != "" || err != nil {
+			t.Errorf("got %q, %v; want no warning", warning, err)
 		}
+	}
+	wantNoWarning(false)
+	if _, err := b.ledger.CheckResend(t.Context(), m, true); err == nil || !strings.Contains(err.Error(), "its mail or HL7 message may have been sent") {
+		t.Errorf("a resend by filter returned %v; want it to wait for the mail", err)
+	}
+	b.settle()
+	wantNoWarning(true)
+	m.CID = "other"
+	if warning, _ := b.ledger.CheckResend(t.Context(), m, false); !strings.Contains(warning, "device write") {
+		t.Errorf("got %q for a message without a record; want the warning about a device write", warning)
 	}
 }

@@ -1,11 +1,11 @@
-package outcomes
+package mails
 
 import (
 	"context"
 	"time"
 
 	"signalbox.internal/node/internal/platform/resumable"
-	"signalbox.internal/odb"
+	"signalbox.internal/node/internal/runtime/outcomes"
 )
 
 // succeededKeep is how long the mails of a queued message are retained after its success. The queue removes the
@@ -23,35 +23,30 @@ func (t *Tracker) queueEntry(ctx context.Context) string {
 // endMails limits the confirmed mails of a service that has succeeded to the redeliveries of its queue entry, so that
 // a deliberate resend or a new message with the same ID sends them again. Without an entry, it deletes them.
 func (t *Tracker) endMails(ctx context.Context, failed bool) {
-	l, entry := t.ledger, t.queueEntry(ctx)
+	entry := t.queueEntry(ctx)
 	if failed && entry == "" {
 		return
 	}
-	for _, key := range t.mails.ofServices {
-		o := l.lookUp(ctx, key)
-		d := mailDetailsOf(o)
-		switch {
-		case o.State != odb.OnceDone, failed && d.Mail.Succeeded == "":
-			continue
+	for _, key := range t.ofServices {
+		switch e := t.LookUp(ctx, key); {
+		case !e.IsClosed(), failed && e.Succeeded == "":
 		case failed: // a redelivery, whose resend needs the record
-			d.Mail.Succeeded, o.Left = "", forever
-		case entry != "" && l.groupsMails.Load():
-			d.Mail.Succeeded, o.Left = entry, succeededKeep
+			e.Succeeded = ""
+			e.Save(ctx, outcomes.Forever)
+		case entry != "" && t.IsUpgraded():
+			e.Succeeded = entry
+			e.Save(ctx, succeededKeep)
 		default:
-			l.put(ctx, deletion(o), false)
-			continue
+			e.Delete(ctx)
 		}
-		o.Answer = d.encode()
-		l.put(ctx, odb.OnceChange{To: o, Holders: []string{o.Holder}}, false)
 	}
 }
 
-// dropSucceeded returns o, unless its message has succeeded and the call is no redelivery of it. Then it deletes o.
-func (t *Tracker) dropSucceeded(ctx context.Context, o odb.Once) odb.Once {
-	entry := mailDetailsOf(o).Mail.Succeeded
-	if o.State != odb.OnceDone || entry == "" || entry == t.queueEntry(ctx) {
-		return o
+// dropSucceeded returns e, unless its message has succeeded and the call is no redelivery of it. Then it deletes e.
+func (t *Tracker) dropSucceeded(ctx context.Context, e *outcomes.Effect) *outcomes.Effect {
+	if !e.IsClosed() || e.Succeeded == "" || e.Succeeded == t.queueEntry(ctx) {
+		return e
 	}
-	t.ledger.put(ctx, deletion(o), false)
-	return odb.Once{}
+	e.Delete(ctx)
+	return t.NewEffect(e.Key)
 }
