@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/runtime/mails"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/service"
 )
 
@@ -31,9 +32,9 @@ func (n *Node) newOutcomes() *outcomes.Ledger {
 		AdmitGroups: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.SafeDefaults, "the record")
 		},
-		ContentRule:     func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
-		Question:        mails.Question,
-		CheckToolResult: n.checkToolResult,
+		ContentRule: func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
+		Question:    mails.Question,
+		Claims:      mcp.ClaimRules(n.checkToolResult),
 	})
 }
 

@@ -98,10 +98,10 @@ func (l *Ledger) show(ctx context.Context, o odb.Once, p content.Permission) api
 	switch {
 	case d.Encrypted != nil:
 		r.Withheld = outcomeswire.WithheldKey
-	case !isWrite(o.Key) && !isEffect(o.Key) && !isToolCall(o.Key):
+	case !isWrite(o.Key) && !isEffect(o.Key) && !isClaim(o.Key):
 	case d.Hidden || l.hidesValues(l.channelName(d.Channel)):
 		r.Withheld = outcomeswire.WithheldSettings
-	case isToolCall(o.Key) && l.channelName(d.Channel) == "": // the settings of a deleted channel are unknown
+	case isClaim(o.Key) && l.channelName(d.Channel) == "": // the settings of a deleted channel are unknown
 		r.Withheld = outcomeswire.WithheldSettings
 	case !p.Granted():
 		r.Withheld = outcomeswire.WithheldRole

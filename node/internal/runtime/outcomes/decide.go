@@ -53,8 +53,8 @@ func (l *Ledger) Settle(ctx context.Context, in api.OnceDecision) (Decision, err
 	if err != nil {
 		return Decision{}, err
 	}
-	if isToolCall(o.Key) {
-		return l.settleToolCall(ctx, in, o, result.Bytes())
+	if isClaim(o.Key) {
+		return l.settleClaim(ctx, in, o, result.Bytes())
 	}
 	if o.State == odb.OnceDone && in.Force && !isWrite(o.Key) {
 		return l.replaceResult(ctx, o, result.Bytes())
@@ -111,7 +111,7 @@ func (l *Ledger) Release(ctx context.Context, in api.OnceDecision) (Decision, er
 	if isWrite(o.Key) && o.State == odb.OnceLost {
 		return l.decideWrite(ctx, op, in, o, false)
 	}
-	if running := l.checkToolCallEnded(op, o); running != nil && !in.Force {
+	if running := l.checkClaimEnded(op, o); running != nil && !in.Force {
 		return Decision{}, running
 	}
 	return l.release(ctx, in, o, err)
@@ -133,10 +133,9 @@ func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, e
 		if isWrite(o.Key) {
 			to.State = ""
 		}
-		if isToolCall(o.Key) {
-			to.Answer = l.releasedToolCall(ctx, o)
-			out.unawaited = notice(base.NewCause(causeToolNotAwaited),
-				"no failed message has this tool call, so it runs only when the agent repeats it; ask the agent's user to try again, or carry it out yourself")
+		if isClaim(o.Key) {
+			to.Answer = l.releasedClaim(ctx, o)
+			out.unawaited = new(l.cfg.Claims.Unawaited)
 		}
 		changes = append(changes, odb.OnceChange{From: &o, To: to})
 	}

@@ -34,16 +34,16 @@ type confidential struct {
 	Subject    string `json:"subject,omitempty"`
 	Correction []byte `json:"correction,omitempty"` // see [Tracker.noteCorrection]
 
-	Tool ToolResult `json:"tool,omitzero"`
+	Tool Result `json:"tool,omitzero"`
 }
 
 func (c *confidential) isEmpty() bool {
 	return len(c.Keys)+len(c.Correction)+len(c.Tool.Output)+len(c.Tool.Failure) == 0 && c.Value+c.Text+c.Writes+c.Recipients+c.Subject == ""
 }
 
-// mayBeConfidential reports whether o is a device write, a tool call, or an operation without a result.
+// mayBeConfidential reports whether o is a device write, a claim, or an operation without a result.
 func mayBeConfidential(o odb.Once) bool {
-	return isWrite(o.Key) || isToolCall(o.Key) || o.State != odb.OnceDone
+	return isWrite(o.Key) || isClaim(o.Key) || o.State != odb.OnceDone
 }
 
 // decrypt restores the confidential part of d. d.Encrypted remains set if it is unreadable.

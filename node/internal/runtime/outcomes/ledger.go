@@ -42,8 +42,7 @@ type Config struct {
 	AdmitGroups func(context.Context) error // likewise for [Tracker.ReadGroup]
 
 	Question func(Progress) Question // describes an [Effect] that has stored none
-
-	CheckToolResult func(service string, result []byte) error // says how a result violates the output type; nil accepts all
+	Claims   ClaimRules
 
 	Secrets *redact.Values // masked in the records that operators see
 }

@@ -100,7 +100,7 @@ type details struct {
 
 	LastEffect string `json:"last_mail,omitempty"` // see [Tracker.markCorrection]
 
-	Idempotent bool `json:"idempotent,omitempty"` // see [ToolCall.Idempotent]
+	Idempotent bool `json:"idempotent,omitempty"` // see [Claim]
 
 	RunsUntil time.Time `json:"runs_until,omitzero"` // the deadline of a tool call that has not reported its end
 
@@ -138,7 +138,7 @@ func detailsOf(o odb.Once) (d details) {
 }
 
 func isGenerated(key string) bool {
-	return isWrite(key) || isEffect(key) || isToolCall(key) || strings.HasPrefix(key, retainedPrefix)
+	return isWrite(key) || isEffect(key) || isClaim(key) || strings.HasPrefix(key, retainedPrefix)
 }
 
 func isEffect(key string) bool { return strings.HasPrefix(key, effectPrefix) }

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -82,7 +81,7 @@ func (s *Server) call(ctx context.Context, r *Request, t *Tool, arguments []byte
 	}
 	c.Identity.ID, c.Identity.Channel, c.Identity.Repeatable = digest(r.Caller.userID(), t.Service, requestID), identityScope, true
 	c.Exchange.Track(trace.Key{Name: requestIDName, Value: requestID})
-	return s.cfg.callOnce(ctx, t, outcomes.ToolCall{Call: c, Arguments: r.Caller.qualify(fingerprint), EarlierArguments: fingerprint})
+	return s.cfg.callOnce(ctx, t, toolCall{call: c, arguments: r.Caller.qualify(fingerprint), earlierArguments: fingerprint})
 }
 
 // split separates the service's input from the request ID. The input's values retain their text.

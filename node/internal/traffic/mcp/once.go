@@ -19,7 +19,7 @@ type Invoker interface {
 
 // Ledger records the calls of tools that write; [*outcomes.Ledger] implements it.
 type Ledger interface {
-	BeginToolCall(ctx context.Context, t outcomes.ToolCall) (*outcomes.ToolClaim, outcomes.ToolResult, error)
+	ReadClaim(ctx context.Context, key string) (*outcomes.Claim, error)
 }
 
 // storedFailure is a rejection that followed an effect, and is therefore final.
@@ -30,15 +30,15 @@ type storedFailure struct {
 }
 
 // callOnce runs a call unless an earlier attempt may have taken effect.
-func (cfg *Config) callOnce(ctx context.Context, t *Tool, call outcomes.ToolCall) outcome {
-	c, waiting := call.Call, ctx
-	call.Idempotent = t.Workflow
+func (cfg *Config) callOnce(ctx context.Context, t *Tool, call toolCall) outcome {
+	c, waiting := call.call, ctx
+	call.idempotent = t.Workflow
 	if !c.Deadline.IsZero() {
 		var cancel context.CancelFunc
 		waiting, cancel = context.WithDeadline(ctx, c.Deadline)
 		defer cancel()
 	}
-	claim, earlier, err := cfg.Ledger.BeginToolCall(waiting, call)
+	claim, earlier, err := call.begin(waiting, cfg.Ledger)
 	switch {
 	case err != nil:
 		return notStarted(err)
@@ -49,21 +49,29 @@ func (cfg *Config) callOnce(ctx context.Context, t *Tool, call outcomes.ToolCall
 	o, effect, certain := cfg.attempt(watched, c, t, sockets)
 	switch {
 	case o.err == nil:
-		claim.Complete(ctx, outcomes.ToolResult{Output: o.output})
+		claim.Confirm(ctx, outcomes.Result{Output: o.output})
 	case !effect:
-		claim.Abandon(ctx)
+		claim.Withdraw(ctx)
 	case certain && isReadable(o.status(), o.err.Code):
 		o.text += "\n" + partlyDone
 		failure, _ := json.Marshal(storedFailure{o.status(), o.err.Code, o.text}) //nolint:errcheck // plain values
-		claim.Complete(ctx, outcomes.ToolResult{Failure: failure})
+		claim.Confirm(ctx, outcomes.Result{Failure: failure})
 	case t.Workflow:
-		claim.Lose(ctx, sockets)
+		claim.LeaveUnknown(ctx, abandonedCode(sockets))
 		o.text += ". Repeat it with the same request_id."
 	default:
-		claim.Lose(ctx, sockets)
+		claim.LeaveUnknown(ctx, abandonedCode(sockets))
 		o.text += ". " + doNotRepeat
 	}
 	return o
+}
+
+// abandonedCode returns a function that waits for the code that a call has left running, or nil if there is none.
+func abandonedCode(sockets *socketwatch.Watch) func(context.Context) {
+	if !sockets.HasAbandoned() {
+		return nil
+	}
+	return sockets.AwaitAbandoned
 }
 
 // attempt runs a call to its end, even if the client disconnects. It reports whether the call may have had an
@@ -107,14 +115,14 @@ func hidesEffect(err *service.Error, engine string) bool {
 func notStarted(err error) outcome {
 	const conflict = http.StatusConflict
 	switch {
-	case errors.Is(err, outcomes.ErrOtherArguments):
+	case errors.Is(err, errOtherArguments):
 		return rejection(conflict, codeOtherArguments, "this request_id was already used with other arguments, so nothing was done; "+
 			"send the original arguments to get their result, or a new request_id for a different action")
-	case errors.Is(err, outcomes.ErrStillRunning):
+	case errors.Is(err, errStillRunning):
 		return rejection(conflict, codeRunning, "the call with this request_id is still running; repeat it later with the same request_id")
-	case errors.Is(err, outcomes.ErrUnknownOutcome):
+	case errors.Is(err, errUnknownOutcome):
 		return rejection(conflict, codeUnknownOutcome, "the call with this request_id was interrupted. %s", doNotRepeat)
-	case errors.Is(err, outcomes.ErrNotReleased):
+	case errors.Is(err, errNotReleased):
 		return rejection(conflict, codeNotResent, "the service was not called, because the agent may have repeated this tool call under another request_id; "+
 			"let the agent repeat it, and discard this message")
 	}
@@ -122,7 +130,7 @@ func notStarted(err error) outcome {
 }
 
 // replay returns the outcome of the first call.
-func replay(stored outcomes.ToolResult) outcome {
+func replay(stored outcomes.Result) outcome {
 	var failure storedFailure
 	switch {
 	case stored.Output != nil:
@@ -150,7 +158,7 @@ func (r Resender) Invoke(ctx context.Context, c *service.Call) ([]byte, error) {
 	}
 	info, _ := r.Services.Get(c.Service)
 	// The log has the input with its defaults, so it cannot be compared with the agent's arguments.
-	o := (*Config)(&r).callOnce(ctx, &Tool{Workflow: info.Workflow != nil}, outcomes.ToolCall{Call: c})
+	o := (*Config)(&r).callOnce(ctx, &Tool{Workflow: info.Workflow != nil}, toolCall{call: c})
 	if o.err != nil && o.err.Code == codeNoResult {
 		o = outcome{output: []byte("null")}
 	}
