@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/mails"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/service"
@@ -35,6 +36,7 @@ func (n *Node) newOutcomes() *outcomes.Ledger {
 		ContentRule: func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
 		Question:    mails.Question,
 		Claims:      mcp.ClaimRules(n.checkToolResult),
+		Steps:       unknownstep.Steps{},
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/runtime/jobs"
+	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	"signalbox.internal/node/internal/storage/retention"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/telemetry/messagelog"
@@ -35,7 +36,7 @@ func (n *Node) openSchedule(context.Context) (err error) {
 			Store:          n.store,
 			OldestRevision: n.lowestRunning,
 			Prune:          n.durable.Prune,
-			PruneOutcomes:  func(ctx context.Context) error { return n.outcomes.Prune(ctx, n.failures, n.workflows) },
+			PruneOutcomes:  func(ctx context.Context) error { return n.outcomes.Prune(ctx, n.failures, unknownstep.IsOpen(n.workflows)) },
 			Log:            n.log,
 			Audit:          n.acted,
 		}), n.figures.Job()},

@@ -201,7 +201,7 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string, p 
 	problems := []error{d.note, err}
 	for i, ref := range d.waiting {
 		if ref.Run != "" && !slices.ContainsFunc(d.waiting[:i], func(m messageRef) bool { return m.Run == ref.Run }) {
-			problems = append(problems, ref.retryAdvice())
+			problems = append(problems, d.ledger.cfg.Steps.RetryAdvice(ref.Run))
 		}
 		if !ref.Resend || ref.Run != "" {
 			continue

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/redact"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -25,7 +26,16 @@ type Store interface {
 	RenewOnce(ctx context.Context, o odb.Once, ttl time.Duration) error
 }
 
-// Config holds the dependencies of a [Ledger]. All except Secrets, AdmitGroups and Question are required.
+// Steps recognizes the calls that are steps of workflows. A decision does not resend them.
+type Steps interface {
+	// RunOf returns WORKFLOW/ID if root is a step, and otherwise "".
+	RunOf(root *service.Call) string
+	// RetryAdvice says how to continue a run after a decision about one of its operations.
+	RetryAdvice(run string) error
+}
+
+// Config holds the dependencies of a [Ledger]. Secrets and AdmitGroups are optional, and so are the rules
+// of a feature that is not used.
 type Config struct {
 	Node  string
 	Dir   string // holds records that the ODB does not have yet; created on demand
@@ -43,6 +53,7 @@ type Config struct {
 
 	Question func(Progress) Question // describes an [Effect] that has stored none
 	Claims   ClaimRules
+	Steps    Steps
 
 	Secrets *redact.Values // masked in the records that operators see
 }

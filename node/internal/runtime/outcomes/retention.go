@@ -43,7 +43,7 @@ func (l *Ledger) failedFiles(ctx context.Context, log Failures) func(messageRef)
 
 // Prune deletes the results and confirmed writes that no unresolved message or open run needs. It spares those of the
 // last week, whose messages may still be queued, and deletes nothing while a node does not respond.
-func (l *Ledger) Prune(ctx context.Context, log Failures, runs Runs) error {
+func (l *Ledger) Prune(ctx context.Context, log Failures, isOpen func(ctx context.Context, run string) bool) error {
 	if l.admit(ctx) != nil {
 		return nil //nolint:nilerr // nothing is retained in the ODB before the upgrade has finished
 	}
@@ -61,7 +61,7 @@ func (l *Ledger) Prune(ctx context.Context, log Failures, runs Runs) error {
 		if o.State != odb.OnceDone || d.At.IsZero() || l.cfg.Now().Sub(d.At) < DefaultKeep {
 			return true
 		}
-		if l.awaitsOnce(ctx, d.Once) || slices.ContainsFunc(d.Messages, func(m messageRef) bool { return m.inOpenRun(ctx, runs) }) {
+		if l.awaitsOnce(ctx, d.Once) || slices.ContainsFunc(d.Messages, func(m messageRef) bool { return m.Run != "" && isOpen(ctx, m.Run) }) {
 			return true
 		}
 		if unresolved == nil {

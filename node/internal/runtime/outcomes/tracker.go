@@ -45,7 +45,10 @@ type Tracker struct {
 
 // Track implements [service.Outcomes].
 func (l *Ledger) Track(root *service.Call) service.Tracker {
-	m := messageRef{CID: root.CID, Service: root.Service, Resend: root.Channel != "alert", Run: runOf(root)}
+	m := messageRef{CID: root.CID, Service: root.Service, Resend: root.Channel != "alert"}
+	if l.cfg.Steps != nil {
+		m.Run = l.cfg.Steps.RunOf(root)
+	}
 	t := &Tracker{ledger: l, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, progress: map[string]progress{}, usedIDs: idSet{}}
 	t.effects.unknown = map[string]bool{}
 	if t.resent {

@@ -51,7 +51,7 @@ type Records interface {
 
 // List returns the stored records, followed by the workflow steps with an unknown outcome if q.Lost is set.
 // It does not redact what runs returns.
-func List(ctx context.Context, stored Records, q outcomeswire.ListOnceInput, runs outcomes.Runs, p content.Permission) (out api.List[api.OnceRecord], err error) {
+func List(ctx context.Context, stored Records, q outcomeswire.ListOnceInput, runs Runs, p content.Permission) (out api.List[api.OnceRecord], err error) {
 	out.Items = []api.OnceRecord{}
 	if !IsKey(q.After) {
 		out, err = stored.List(ctx, q, p)
@@ -84,7 +84,7 @@ func List(ctx context.Context, stored Records, q outcomeswire.ListOnceInput, run
 
 // Action translates a decision about a step into the request for [api.RunSettle] or [api.RunRetry].
 // The error is Conflict unless the attempt that the operator has examined still needs a decision.
-func Action(ctx context.Context, runs outcomes.Runs, action string, in api.OnceDecision) (api.WorkflowAction, error) {
+func Action(ctx context.Context, runs Runs, action string, in api.OnceDecision) (api.WorkflowAction, error) {
 	fail := func(kind odb.ErrorKind, why string) (api.WorkflowAction, error) {
 		return api.WorkflowAction{}, odb.Errorf(kind, "decide", in.Key, "%s", why)
 	}
