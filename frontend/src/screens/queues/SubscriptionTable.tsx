@@ -7,6 +7,7 @@ import { type SortedColumn, SortedTable } from '../../shared/list/SortedTable'
 import { PurgeDialog } from '../../shared/messages/PurgeDialog'
 import { messagesAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
+import { MoveBacklog } from '../../shared/todo/MoveBacklog'
 import { most, Rest } from '../../shared/ui/Rest'
 import { StatusBadge } from '../../shared/ui/Status'
 import { number, span, t } from '../../text'
@@ -27,6 +28,7 @@ const columns = (): SortedColumn<Subscription>[] => [
 
 export function SubscriptionTable({ cluster, list }: { cluster: Cluster; list: readonly Subscription[] }) {
   const [publishing, setPublishing] = useState<string>()
+  const [moving, setMoving] = useState<Subscription>()
   const [purging, setPurging] = useState<Subscription>()
   const backlogFirst = list.toSorted((a, b) => Number(b.depth > 0) - Number(a.depth > 0))
   return (
@@ -49,6 +51,9 @@ export function SubscriptionTable({ cluster, list }: { cluster: Cluster; list: r
               {one.topic && one.state !== 'orphaned' && may(cluster, 'operator') && (
                 <Button size="compact-xs" variant="default" onClick={() => setPublishing(one.topic)}>{t('queues.publish')}</Button>
               )}{' '}
+              {one.state === 'orphaned' && one.depth + one.delayed > 0 && may(cluster, 'admin') && (
+                <Button size="compact-xs" variant="default" onClick={() => setMoving(one)}>{t('todo.action.move')}</Button>
+              )}{' '}
               {one.depth + one.delayed > 0 && may(cluster, 'admin') && (
                 <Button size="compact-xs" variant="default" onClick={() => setPurging(one)}>{t('queues.purge')}</Button>
               )}
@@ -58,6 +63,7 @@ export function SubscriptionTable({ cluster, list }: { cluster: Cluster; list: r
       </SortedTable>
       <Rest all={list.length} />
       {publishing && <PublishDialog cluster={cluster} topic={publishing} onClose={() => setPublishing(undefined)} />}
+      {moving && <MoveBacklog cluster={cluster} of={moving} onClose={() => setMoving(undefined)} />}
       {purging && <PurgeDialog cluster={cluster} of={purging} onClose={() => setPurging(undefined)} />}
     </div>
   )

@@ -124,3 +124,20 @@ it.each([
   for (const button of box.querySelectorAll('button')) act(() => button.click())
   expect(start.mock.calls).toEqual(verbs.map((verb) => [{ type: 'setting', cluster, kind: 'channel', definition: 'inbox', integrations: setting.integrations, reason, verb }]))
 })
+
+it('an unconfirmed commit names its lines and its first row', async () => {
+  const cause = { code: 'commit_unconfirmed', params: { rows: '3', input: 'b.csv', first: '2', last: '4' } }
+  const listed = { key: 'k', version: 'v', kind: 'commit', state: 'lost', node: 'n1', target: 'orders', at: new Date().toISOString(), cause }
+  const item = { id: 'o', kind: 'outcome', action: 'settle', role: 'operator', subject: 'orders.run', count: 1, outcomes: [{ ...listed, withheld: 'role' }] } as TodoItem
+  vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ items: [{ ...item, outcomes: [{ ...listed, value: '{"id":1}' }] }] })))
+  const box = document.createElement('div')
+  const root = createRoot(box)
+  onTestFinished(() => {
+    act(() => root.unmount())
+    vi.unstubAllGlobals()
+  })
+  const card = <ItemCard cluster={cluster} current item={item} start={vi.fn()} />
+  await act(async () => root.render(<QueryClientProvider client={new QueryClient()}><MantineProvider env="test">{card}</MantineProvider></QueryClientProvider>))
+  await eventually(() => act(async () => expect(box.textContent).toContain('Rows for orders, starting with {"id":1}')))
+  expect(box.textContent).toContain('lines 2 to 4 of b.csv')
+})

@@ -11,7 +11,8 @@ import { withLabels } from '../../shared/integrations/labels'
 import { editorAt, messagesAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { listedMessages } from '../../shared/todo/task'
-import { Explained, Original } from '../../shared/ui/Cause'
+import { causeText, Explained, Original } from '../../shared/ui/Cause'
+import { Failed } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { Entries, type ItemProps, LinkButton } from './parts'
 import { useContent, useOrphanedRecords } from './queries'
@@ -24,6 +25,7 @@ export function Outcomes({ cluster, item, start, acts }: ItemProps): ReactNode {
       <li key={record.key}>
         <div className="grow">
           <code className="operation">{operation(record)}</code> {record.keys && businessKeys(record)}
+          {record.kind === 'commit' && <div>{causeText(record.cause) ?? record.warning}</div>}
           <div className="row wrap small quiet">{time(record.at)}{record.cid && <a href={traceAt(cluster.id, record.cid)}>{t('workflows.message')}</a>}</div>
         </div>
         {acts && (['release', 'settle'] as const).map((verb) => (
@@ -36,6 +38,7 @@ export function Outcomes({ cluster, item, start, acts }: ItemProps): ReactNode {
     <>
       {item.connection && <p>{t('outcomes.column.connection')}: <a href={href(['c', cluster.id, 'd', 'outgoing', item.connection])}>{item.connection}</a></p>}
       <Entries total={item.count}>{item.outcomes?.map(entry) ?? []}</Entries>
+      {content.error && <Failed error={content.error} retry={content.retry} />}
     </>
   )
 }

@@ -7,11 +7,11 @@ import { useReadRole } from '../../shared/messages/queries'
 import { useIsRemoved } from '../../shared/promotion/integrations'
 import { needsDecision } from '../../shared/workflows/actions'
 
-/** The versions of the entries that have content. */
+/** The versions of the entries that have content. The polled list withholds it from every role. */
 function versionsOf({ kind, id, runs = [], outcomes = [], removal }: TodoItem): string[] {
   if (removal) return [removal.id]
   if (kind === 'approval') return runs.map((run) => `${id} ${run.id} ${run.version}`)
-  return outcomes.filter((one) => ['write', 'mail', 'hl7'].includes(one.kind)).map((one) => `${one.key} ${one.version}`)
+  return outcomes.filter((one) => one.withheld === 'role').map((one) => `${one.key} ${one.version}`)
 }
 
 export interface Content {

@@ -5,6 +5,7 @@ import { useState } from 'react'
 import { confirmed } from '../../api/role'
 import type { Applied, Cluster } from '../../api/types'
 import { t } from '../../text'
+import { ServerText } from '../ui/Cause'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { definitionLabel } from '../ui/kinds'
@@ -43,7 +44,7 @@ export function RollBack({ cluster, revision, onClose }: { cluster: Cluster; rev
   return (
     <Confirm
       cluster={cluster} title={t('history.all', { n: revision })} action={t('history.go')} size="xl"
-      busy={act.isPending || !plan.isSuccess || changes.length === 0} onConfirm={() => { if (plan.data) act.mutate(plan.data) }} onClose={onClose}
+      busy={act.isPending} ready={plan.isSuccess && changes.length > 0} onConfirm={() => { if (plan.data) act.mutate(plan.data) }} onClose={onClose}
     >
       {plan.isPending && <Loading />}
       {plan.isError && <Failed error={plan.error} retry={() => void plan.refetch()} />}
@@ -51,7 +52,7 @@ export function RollBack({ cluster, revision, onClose }: { cluster: Cluster; rev
       {moved && <div className="box warn" role="alert">{t('rollback.moved')}</div>}
       {plan.isSuccess && changes.length > 0 && <Consequences of={plan.data} />}
       {changes.length > 0 && <div style={{ maxHeight: '38vh', overflow: 'auto' }} tabIndex={0} role="region" aria-label={t('changes.title')}><Changes key={plan.dataUpdatedAt} cluster={cluster} changes={changes} /></div>}
-      {act.isError && <Failed error={act.error} />}
+      {act.isError && !plan.isError && <Failed error={act.error} />}
       <TextInput mt="sm" label={t('save.reason')} description={t('save.reason.help')} value={reason} maxLength={500} onChange={(event) => setReason(event.currentTarget.value)} />
       <div className="row" style={{ marginTop: 'var(--sb-2)' }}><span className="grow quiet small">{t('rollback.help')}</span><CopyCommand cluster={cluster} words={['rollback', String(revision), reason && '--reason', reason]} /></div>
     </Confirm>
@@ -74,7 +75,7 @@ function Consequences({ of }: { of: Applied }) {
         </div>
       )}
       {others.length > 0 && <div className="box warn"><strong>{t('rollback.services', { n: others.length })}</strong> {listed(others)}</div>}
-      {of.warnings?.map((warning) => <div key={warning} className="box warn">{warning}</div>)}
+      {of.warnings?.map((warning) => <div key={warning} className="box warn"><ServerText text={warning} /></div>)}
     </>
   )
 }

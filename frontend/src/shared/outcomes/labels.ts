@@ -17,7 +17,7 @@ export const businessKeys = (record: OnceRecord): string => record.keys?.map(({ 
 
 export function operation({ kind, target, key, value, recipients, subject = '' }: OnceRecord): string {
   if (kind === 'hl7') return t('outcomes.hl7', { subject }).trim()
-  if (kind === 'commit') return t('outcomes.commit', { tables: target ?? '' }) + (value === undefined ? '' : `: ${value}`)
+  if (kind === 'commit') return t(value ? 'outcomes.commit.first' : 'outcomes.commit', { tables: target ?? '', row: value ?? '' })
   if (kind === 'mail') return recipients === undefined ? t('outcomes.mail') : t('outcomes.mail.to', { recipients, subject })
   return (target ?? key) + (value === undefined ? '' : ` = ${value}`)
 }

@@ -18,6 +18,8 @@ export const queues = {
   'queues.key': 'Schlüssel',
   'queues.key.help': 'Optional. Nachrichten mit demselben Schlüssel werden der Reihe nach verarbeitet.',
   'queues.last': 'Letzte Nachricht',
+  'queues.move.none': 'Kein Kanal kann die Nachrichten aufnehmen. Legen Sie einen mit dem Transport „Topic“ an, oder aktivieren Sie „Asynchron“ an einem HTTP-Kanal.',
+  'queues.moved': { one: '{n} Nachricht nach {name} verschoben.', other: '{n} Nachrichten nach {name} verschoben.' },
   'queues.nodes': 'Knoten aktiv',
   'queues.oldest': 'Älteste',
   'queues.orphaned': 'kein abholender Kanal',

@@ -43,7 +43,7 @@ export const rollouts = {
   'review.notDeleted': 'Nicht gelöscht: {names}. Eine Übertragung löscht nur, was diese Quelle früher übertragen und seitdem gelöscht hat.',
   'review.notice.backlog': 'Nachrichten, die auf {item} warten, werden nicht mehr zugestellt.',
   'review.notice.duplicate_id': '{item} hat dieselbe ID wie eine andere Definition.',
-  'review.notice.invalid': 'Die resultierende Konfiguration ist ungültig.',
+  'review.notice.invalid': 'Diese Änderung lässt sich nicht anwenden.',
   'review.notice.key_mismatch': '{item}: Das Zertifikat passt nicht zum Schlüssel im Ziel.',
   'review.notice.name_in_use': '{item} benötigt einen bereits vergebenen Namen.',
   'review.notice.older_release': 'Das Ziel verwendet eine ältere Version, die Übertragungen nicht vermerkt. Jeder Unterschied braucht eine Antwort, Umbenennungen und Löschungen werden nicht kopiert, und Aufrufe werden nicht gezählt.',

@@ -9,6 +9,7 @@ export const outcomes = {
   'outcomes.column.service': 'Service',
   'outcomes.column.started': 'Started',
   'outcomes.commit': 'Rows for {tables}',
+  'outcomes.commit.first': 'Rows for {tables}, starting with {row}',
   'outcomes.commit.release': 'The rows are missing',
   'outcomes.commit.release.help': 'Choose this only if the table has none of these rows. If a table without transactions has some, delete them first. They are then written again.',
   'outcomes.commit.settle': 'The rows are stored',

@@ -17,6 +17,8 @@ export const queues = {
   'queues.key': 'Key',
   'queues.key.help': 'Optional. Messages with the same key are processed in order.',
   'queues.last': 'Last message',
+  'queues.move.none': 'No channel can accept the messages. Create one with the transport topic, or set async on an HTTP channel.',
+  'queues.moved': { one: '{n} message moved to {name}.', other: '{n} messages moved to {name}.' },
   'queues.nodes': 'Nodes up',
   'queues.oldest': 'Oldest',
   'queues.orphaned': 'no consumer',

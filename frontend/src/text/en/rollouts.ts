@@ -42,7 +42,7 @@ export const rollouts = {
   'review.notDeleted': 'Not deleted: {names}. A promotion deletes only what this source promoted earlier and has since deleted.',
   'review.notice.backlog': 'Any messages that wait for {item} will no longer be delivered.',
   'review.notice.duplicate_id': '{item} has the same ID as another definition.',
-  'review.notice.invalid': 'The resulting configuration is invalid.',
+  'review.notice.invalid': 'This change cannot be applied.',
   'review.notice.key_mismatch': '{item}: the certificate does not match the key on the target.',
   'review.notice.name_in_use': '{item} needs a name that is already in use.',
   'review.notice.older_release': 'The target runs an older release, which does not record promotions. Every difference needs an answer, renames and deletions are not copied, and calls are not counted.',
