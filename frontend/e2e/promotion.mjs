@@ -167,7 +167,7 @@ async function renameAndDelete({ page, step, look, button, row, test, prod, open
   }
   await step('a deletion is rejected while its channel has a backlog', async () => {
     await promoteAll()
-    await page.getByText(/would orphan 3 waiting messages/).first().waitFor()
+    await page.getByText(/waiting messages of legacy \(3\) without a consumer/).first().waitFor()
     assert.ok(await button('Promote to 1 cluster').isDisabled())
     const { id } = await prod.api('definitions/channel/legacy')
     await prod.api(`subscriptions/${id}/purge`, {})

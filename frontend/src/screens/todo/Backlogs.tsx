@@ -9,11 +9,14 @@ import { type ItemProps, LinkButton } from './parts'
 export function OrphanedBacklog({ cluster, item: { backlog, role }, start }: ItemProps): ReactNode {
   if (!backlog) return null
   const acts = may(cluster, role)
+  const revertible = may(cluster, 'developer') ? backlog.deleted_in : undefined
   return (
     <>
       {backlog.deleted_in && <p>{t('todo.backlog.deleted', { revision: String(backlog.deleted_in) })}</p>}
       <div className="row wrap end">
-        <LinkButton to={href(['c', cluster.id, 'history'])}>{t('place.history')}</LinkButton>
+        {revertible
+          ? <LinkButton to={href(['c', cluster.id, 'history', String(revertible), 'revert'])}>{t('revertRevision.open', { n: revertible })}</LinkButton>
+          : <LinkButton to={href(['c', cluster.id, 'history'])}>{t('place.history')}</LinkButton>}
         {acts && <Button variant="default" onClick={() => start({ type: 'purge', cluster, of: backlog })}>{t('queues.purge')}…</Button>}
         {acts && <Button onClick={() => start({ type: 'move', cluster, of: backlog })}>{t('todo.action.move')}…</Button>}
       </div>

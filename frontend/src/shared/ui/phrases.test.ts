@@ -5,6 +5,7 @@ import { noticeText, phraseText } from './phrases'
 const claim = 'node/internal/ops/access/claim.go'
 const control = 'node/internal/integration/integrationadmin/control.go'
 const queues = 'node/internal/integration/integrationadmin/queues.go'
+const stranded = 'node/internal/ops/backlog/stranded.go'
 const truncated = '%s may be truncated, because it does not end with a line break; its last records were not written, and no row was removed; %s'
 
 // Each row has a Go file, its format string, the arguments and the translation.
@@ -87,6 +88,11 @@ test.each([
     'node/sdk/typescript/src/integration/resend.ts', 'a.csv, line 2, targets.contact: ', 'nothing was sent, because this changes or removes data that was already delivered to ',
     'account and must be corrected there; to continue, choose in the correction form or add "$targets": {"account":"CHOICE"} to the record', 'delivered to “account”',
   ],
+  [stranded, 'nothing was changed: channel a: this change would orphan 1 waiting message; ', 'wait until its backlog is delivered, or abandon it with signalbox delete channel ', 'a', 'of a (1) without a consumer'],
+  [stranded, 'channel a: this change would orphan 2 waiting messages; wait until it is empty', '; if the target was renamed, set queue_name: ', 'lab on it', 'queue_name to lab.'],
+  [stranded, 'pubsub erp: this change would orphan 4 waiting messages; ', 'wait until the client has read its subscription to ', 'orders, or delete the messages', 'has read orders, or purge'],
+  ['node/internal/runtime/ledger/intent.go', 'db: the commit of lines 2 to 4 of b.csv (rows: 3', ') was not confirmed; check whether ', 'big has them', 'The commit of lines 2 to 4 of b.csv'],
+  ['node/sdk/typescript/src/integration/outdated.ts', '2 records were held back, because later input has written their keys', '; discard the message to retain the newer values', '', '2 records were held back'],
   ['node/internal/traffic/failures/outdated.go', '', 'later input has written records; a resend can overwrite newer values', '', 'Later input'],
 ])('%s: %s%s is translated', (file, before, text, after, shown) => {
   expect(readFileSync(`../${file}`, 'utf8')).toContain(text)
