@@ -105,7 +105,8 @@ type Delivery struct {
 	// and has been put back, or a node left it unsettled.
 	Redelivered bool
 	// QueueEntry identifies a message in a queue of the ODB. It is the same in each delivery, and differs for another
-	// message with the same ID. Other sources leave it empty.
+	// message with the same ID. Other sources set resumable.EntryByID or resumable.EntryByFlag, or leave it empty if
+	// they cannot recognize a redelivery.
 	QueueEntry string
 
 	// Fault says why no service can ever take the message, such as a body above the

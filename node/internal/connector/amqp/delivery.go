@@ -17,6 +17,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/broker"
+	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/service"
 )
 
@@ -84,8 +85,11 @@ func (s *source) deliveryOf(m *amqp091.Delivery, f fingerprint) *connector.Deliv
 		Revoked: s.revoked, Settle: h.settle,
 		Failed: func(_ context.Context, attempts int) { h.failed.Store(int64(attempts)) },
 	}
-	if s.stream != nil {
-		d.ID = fmt.Sprintf("%d.%x", h.offset, f[:8])
+	switch {
+	case s.stream != nil:
+		d.ID, d.QueueEntry = fmt.Sprintf("%d.%x", h.offset, f[:8]), resumable.EntryByID
+	case m.MessageId != "": // otherwise a redelivery gets another ID
+		d.QueueEntry = resumable.EntryByFlag
 	}
 	maxBody := int64(s.spec.MaxBody)
 	body, err := decodeBody(m, broker.StoreLimit(maxBody))

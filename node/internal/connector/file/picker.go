@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/resumable"
 )
 
 // The folders that a channel creates next to its files.
@@ -127,7 +128,10 @@ func (p *picker) take(ctx context.Context, c candidate) (*connector.Delivery, er
 		}
 	}
 	recorded, _ := p.failedBefore(ctx, taken)
-	d.Redelivered = c.claimed || recorded
+	d.Redelivered, d.QueueEntry = c.claimed || recorded, resumable.EntryByFlag
+	if p.inPlace { // no claim shows an earlier delivery
+		d.QueueEntry = resumable.EntryByID
+	}
 	return d, nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/resumable"
 )
 
 // tracker is the source of a channel with file.after=keep or file.in_place. It creates and moves
@@ -131,7 +132,7 @@ func (t *tracker) take(ctx context.Context, c candidate) (*connector.Delivery, e
 	}
 	d, err := t.deliver(ctx, c.Info, false)
 	if d != nil {
-		d.Redelivered = c.claimed
+		d.Redelivered, d.QueueEntry = c.claimed, resumable.EntryByID
 	}
 	return d, err
 }

@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/mail"
+	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/odb"
 )
 
@@ -217,7 +218,7 @@ func (s *source) idOf(uid imap.UID) string {
 
 // load downloads a mail. It returns nil if the mail is gone or was already processed.
 func (s *source) load(ctx context.Context, uid imap.UID) (*connector.Delivery, error) {
-	d := &connector.Delivery{ID: s.idOf(uid), Type: mail.MediaType}
+	d := &connector.Delivery{ID: s.idOf(uid), QueueEntry: resumable.EntryByID, Type: mail.MediaType}
 	d.Settle = func(ctx context.Context, v connector.Verdict, _ []byte) error { return s.settle(ctx, uid, d.ID, v) }
 	if earlier, ok := s.link.unsettled.Load(s.channel.ID + d.ID); ok {
 		verdict, _ := earlier.(connector.Verdict)

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/broker"
 	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/platform/resumable"
 )
 
 // deliveryOf leaves Time unset: a record's timestamp is often an event time, and a channel that reads
@@ -22,7 +23,7 @@ func (s *source) deliveryOf(p *partition, r *kgo.Record) *connector.Delivery {
 	// The timestamp distinguishes the records of a topic that was deleted and recreated.
 	id := append(make([]byte, 0, 96), p.prefix...)
 	id = strconv.AppendInt(append(strconv.AppendInt(id, r.Offset, 10), '@'), r.Timestamp.UnixMilli(), 10)
-	d := &connector.Delivery{ID: string(id), Revoked: p.revoked, Lost: p.lost}
+	d := &connector.Delivery{ID: string(id), QueueEntry: resumable.EntryByID, Revoked: p.revoked, Lost: p.lost}
 	switch s.spec.Kafka.OrderBy {
 	case "key":
 		d.Key = p.prefix + string(r.Key)

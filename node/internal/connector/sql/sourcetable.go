@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -209,11 +210,12 @@ func (t *table) objectOf(r resultSet) func(row []any) []byte {
 // delivery returns a delivery without content, and its metadata.
 func (t *table) delivery(ref rowRef) (d *connector.Delivery, meta map[string]any) {
 	meta = map[string]any{"table": t.Table, "id": ref.name()}
-	d = &connector.Delivery{ID: ref.name(), Key: ref.key, Redelivered: ref.expired, Meta: map[string]any{"sql": meta}}
+	d = &connector.Delivery{ID: ref.name(), Key: ref.key, Redelivered: ref.expired, QueueEntry: resumable.EntryByFlag, Meta: map[string]any{"sql": meta}}
 	if ref.key != "" {
 		meta["key"] = ref.key
 	}
 	if ref.position != nil {
+		d.QueueEntry = resumable.EntryByID // no claim shows an earlier delivery
 		meta["position"] = valueText(ref.position)
 		if t.positionColumn() != t.IDColumn { // each change of the row is another message
 			d.ID += "@" + valueText(ref.position)

@@ -55,16 +55,18 @@ type mailCall struct {
 	call    *service.Call
 	tracker *Tracker
 	entry   string
+
+	redelivered bool
 }
 
 func (b *inbox) deliver(queueEntry string) mailCall {
 	c := &service.Call{CID: odb.NewID(), Service: "s", Message: &service.Message{ID: "m", Source: "in"}}
 	tracker, _ := New(b.ledger, b.cfg.Log).Track(c).(*Tracker)
-	return mailCall{b, c, tracker, queueEntry}
+	return mailCall{b, c, tracker, queueEntry, false}
 }
 
 func (c mailCall) context() context.Context {
-	return resumable.With(c.t.Context(), c.call, &resumable.Run{QueueEntry: c.entry})
+	return resumable.With(c.t.Context(), c.call, &resumable.Run{QueueEntry: c.entry, Redelivered: c.redelivered})
 }
 
 // send returns the error of a mail that is held back.
@@ -176,6 +178,27 @@ func TestMailsOfASucceededMessage(t *testing.T) {
 			b.deliver(c.second).mail("a", confirmed).end(true)
 			b.want(c.want)
 			b.deliver("").mail("a", confirmed).end(false) // the resend of the failed message
+			b.want(c.want)
+		})
+	}
+}
+
+func TestRedeliveryByASourceWithoutEntries(t *testing.T) {
+	for name, c := range map[string]struct {
+		entry       string
+		redelivered bool
+		want        string
+	}{
+		"by ID":             {resumable.EntryByID, false, "[a]"},
+		"marked":            {resumable.EntryByFlag, true, "[a]"},
+		"deliberate repeat": {resumable.EntryByFlag, false, "[a a]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := newInbox(t)
+			b.deliver(c.entry).mail("a", confirmed).end(false)
+			second := b.deliver(c.entry)
+			second.redelivered = c.redelivered
+			second.mail("a", confirmed).end(false)
 			b.want(c.want)
 		})
 	}

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 )
 
-// succeededKeep is how long the mails of a queued message are retained after its success. The queue removes the
+// succeededKeep is how long the mails of a message are retained after its success. Its source removes the
 // message later, so it delivers it again after a crash.
 const succeededKeep = 24 * time.Hour
 
@@ -44,7 +44,7 @@ func (t *Tracker) endMails(ctx context.Context, failed bool) {
 
 // dropSucceeded returns e, unless its message has succeeded and the call is no redelivery of it. Then it deletes e.
 func (t *Tracker) dropSucceeded(ctx context.Context, e *outcomes.Effect) *outcomes.Effect {
-	if !e.IsClosed() || e.Succeeded == "" || e.Succeeded == t.queueEntry(ctx) {
+	if !e.IsClosed() || e.Succeeded == "" || resumable.Of(ctx, t.root).Redelivers(e.Succeeded) {
 		return e
 	}
 	e.Delete(ctx)
