@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/storage/durable"
-	"signalbox.internal/odb/sqldb"
+	"signalbox.internal/odb/sqldb" //nolint:depguard // a test has no node that would choose
 )
 
 // Config returns the configuration of a ledger with its own ODB and keys, in a cluster whose upgrade is complete.
