@@ -11,7 +11,7 @@ import type { Task } from './task'
 
 type Props = Extract<Task, { type: 'unconfirmedKeys' }> & { onClose: () => void }
 
-export function DecideKeys({ cluster, integration, unconfirmed: { id, keys }, verb, onClose }: Props): ReactNode {
+export function DecideKeys({ cluster, integration, unconfirmed: { id, keys, targets }, verb, onClose }: Props): ReactNode {
   const queries = useQueryClient()
   const decide = useMutation({
     mutationFn: () => api.decideUnconfirmedKeys(cluster.id, { name: integration, body: { id, action: verb } }, { headers: confirmed(cluster) }),
@@ -23,7 +23,7 @@ export function DecideKeys({ cluster, integration, unconfirmed: { id, keys }, ve
       cluster={cluster} calm={verb === 'accept'} title={t(`memory.${verb}.title`, { n: keys, name: integration })} action={t(`memory.${verb}`)} busy={decide.isPending}
       aside={<CopyCommand cluster={cluster} words={['integrations', verb, integration, id]} />} onConfirm={() => decide.mutate()} onClose={onClose}
     >
-      <p>{t(`memory.${verb}.help`)}</p>
+      <p>{t(`memory.${verb}.help`, { targets: targets.join(', ') })}</p>
       {decide.isError && <Failed error={decide.error} />}
     </Confirm>
   )

@@ -93,6 +93,7 @@ test.each([
   [stranded, 'pubsub erp: this change would orphan 4 waiting messages; ', 'wait until the client has read its subscription to ', 'orders, or delete the messages', 'has read orders, or purge'],
   ['node/internal/runtime/ledger/intent.go', 'db: the commit of lines 2 to 4 of b.csv (rows: 3', ') was not confirmed; check whether ', 'big has them', 'The commit of lines 2 to 4 of b.csv'],
   ['node/sdk/typescript/src/integration/outdated.ts', '2 records were held back, because later input has written their keys', '; discard the message to retain the newer values', '', '2 records were held back'],
+  ['node/internal/traffic/failures/outdated.go', 'later input has written the key of 2', ' of its records, so this resend can have overwritten newer values', '', 'had written: 2.'],
   ['node/internal/traffic/failures/outdated.go', '', 'later input has written records; a resend can overwrite newer values', '', 'Later input'],
 ])('%s: %s%s is translated', (file, before, text, after, shown) => {
   expect(readFileSync(`../${file}`, 'utf8')).toContain(text)

@@ -158,6 +158,8 @@ export const causes = {
   'phrase.mirror.truncatedEntry': '{name} endet nicht mit einem Zeilenumbruch und ist möglicherweise abgeschnitten. Der Lauf hat die letzten Datensätze nicht geschrieben, keine Zeile entfernt und unter Aufgaben nachgefragt.',
   'phrase.nameInUse': 'Dieser Name ist bereits vergeben. Wählen Sie einen anderen.',
   'phrase.notStored': 'Die Nachricht wurde nicht gespeichert, weil die Datenbank des Clusters nicht verfügbar, überlastet oder schreibgeschützt ist. Versuchen Sie es später erneut.',
+  'phrase.overwritten': 'Das erneute Senden kann neuere Werte überschrieben haben. Datensätze, deren Schlüssel eine spätere Eingabe geschrieben hatte: {count}.',
+  'phrase.overwritten.possible': 'Das erneute Senden kann neuere Werte überschrieben haben. Datensätze, deren Schlüssel eine spätere Eingabe geschrieben haben kann: {count}.',
   'phrase.quoted': '„{name}“',
   'phrase.rerun.children': 'Diese untergeordneten Läufe starten erneut und wiederholen, was nicht zurückgenommen wurde: {names}',
   'phrase.rerun.signals': 'Frühere Signale und Freigaben gelten nicht mehr und müssen erneut gesendet werden: {names}',

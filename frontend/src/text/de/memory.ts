@@ -37,7 +37,7 @@ export const memory = {
   'cause.totals_row': 'Die Zeile ist die Summe der Zeilen darüber oder eine Anmerkung dazu. Falls sie ein Datensatz ist, senden Sie sie erneut. Um die letzten Zeilen jeder Datei zu überspringen, setzen Sie in der Quelle „Zeilen unter der Tabelle“.',
   'cause.truncated': 'Die Datei ist möglicherweise abgeschnitten: Ihr fehlt der abschließende Zeilenumbruch, den die vorherige hatte. Prüfen Sie den letzten Wert. Erneutes Senden übernimmt ihn.',
   'memory.accept': 'So belassen',
-  'memory.accept.help': 'Die genannten Ziele behalten ihren Stand, bis sich ein Datensatz ändert.',
+  'memory.accept.help': 'Diese Ziele behalten ihren Stand, bis sich ein Datensatz ändert: {targets}.',
   'memory.accept.title': { one: '{n} Schlüssel von {name} so belassen?', other: '{n} Schlüssel von {name} so belassen?' },
   'memory.all': 'Alle vergessen',
   'memory.all.help': 'Der nächste Lauf behandelt jeden Datensatz als neu und stellt ihn allen Zielen erneut zu. Auch E-Mails und Anfragen werden erneut gesendet.',

@@ -157,6 +157,8 @@ export const causes = {
   'phrase.mirror.truncatedEntry': '{name} may be truncated, because it does not end with a line break. The run did not write its last records, removed no row, and asked under To do.',
   'phrase.nameInUse': 'This name is already in use. Choose another.',
   'phrase.notStored': 'The message was not stored because the cluster’s database is unavailable, overloaded or read-only. Try again later.',
+  'phrase.overwritten': 'This resend can have overwritten newer values. Records whose key later input had written: {count}.',
+  'phrase.overwritten.possible': 'This resend can have overwritten newer values. Records whose key later input may have written: {count}.',
   'phrase.quoted': '“{name}”',
   'phrase.rerun.children': 'These child runs start again, and repeat whatever was not undone: {names}',
   'phrase.rerun.signals': 'Earlier signals and approvals no longer count, and must be sent again: {names}',

@@ -36,7 +36,7 @@ export const memory = {
   'cause.totals_row': 'The row is the total of the rows above it, or a remark below that. If it is a record, resend it. To skip the last lines of every file, set “Lines below the table” in the source.',
   'cause.truncated': 'The file may be truncated: it lacks the final line break that the previous one had. Check the last value. A resend accepts it.',
   'memory.accept': 'Accept as is',
-  'memory.accept.help': 'The listed targets retain what they have until a record changes.',
+  'memory.accept.help': 'These targets retain what they have until a record changes: {targets}.',
   'memory.accept.title': { one: 'Accept {n} key of {name}?', other: 'Accept {n} keys of {name}?' },
   'memory.all': 'Forget all',
   'memory.all.help': 'The next run treats every record as new, and delivers it to all targets again. Mails and requests are sent again too.',
