@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"path/filepath"
+	"time"
 
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
@@ -42,6 +43,7 @@ func (n *Node) openMessages(context.Context) error {
 		CheckResend:   n.outcomes.CheckResend,
 		CheckOriginal: n.outcomes.CheckOriginal,
 		LastWrite:     n.ledger.LastWrite,
+		RestoredAt:    func(ctx context.Context) (time.Time, error) { return n.workflows.RestoredAt(ctx) },
 		Sender: &failures.Sender{
 			Tracer:      n.tracer,
 			Invoker:     mcp.Resender(n.toolCalls(n.invoker)),

@@ -111,6 +111,7 @@ func (n *Node) clusterPause() resume.Manager {
 		Now:           n.clock.Now,
 		Subscriptions: n.topics.Subscriptions,
 		JobStates:     n.store.JobStates,
+		PauseJob:      n.store.PauseJob,
 		Backups:       n.backups.List,
 	}
 }

@@ -18,12 +18,32 @@ type ChannelControl struct {
 }
 
 // RestoredChannel says that the original cluster may have done work of a channel after its backup: it may have
-// delivered the backlog, or have accepted the request IDs of MCP tools.
+// delivered the backlog, have read beyond the stored position, or have accepted the request IDs of MCP tools.
 type RestoredChannel struct {
 	Backup   time.Time `json:"backup"`
 	At       time.Time `json:"at"`
 	Messages int64     `json:"messages,omitempty"` // in the restored backlog; the channel delivers nothing while it has any
 	LastSeq  int64     `json:"last_seq,omitempty"` // of those messages
+	Source   bool      `json:"source,omitempty"`   // its position was restored; the channel reads nothing
+}
+
+// Waits reports whether the channel delivers nothing until an operator decides.
+func (r RestoredChannel) Waits() bool { return r.Messages > 0 || r.Source }
+
+// StoresPosition reports whether only the ODB records what the channel has processed. Other sources record that
+// themselves, so an older ODB does not make them repeat it.
+func (s *ChannelSpec) StoresPosition() bool {
+	switch s.Transport {
+	case "file":
+		return s.File.After == "keep" || s.File.InPlace
+	case "sql":
+		return s.SQL.Mode == "position"
+	case "imap":
+		return s.IMAP.After == "keep"
+	case "amqp":
+		return s.AMQP.QueueType == "stream"
+	}
+	return false
 }
 
 // WithChannelControls returns the same definitions with other controls, by channel ID.

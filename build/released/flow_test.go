@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 // The checks in this file continue the work that the package flow left unfinished. Its services
@@ -118,7 +119,7 @@ func settle(t *testing.T, n *nodetest.Node, service, result string) {
 		t.Fatalf("the unknown outcomes of %s are %+v, %v, want one", service, lost.Items, err)
 	}
 	decided, err := n.API.SettleOnce(t.Context(), client.OnceDecision{Key: lost.Items[0].Key, Result: json.RawMessage(result)})
-	if err != nil || slices.ContainsFunc(decided.Resent, func(r client.Resent) bool { return r.Outcome != "done" }) {
+	if err != nil || slices.ContainsFunc(kittest.SendRestored(t, n.API, decided.Resent), func(r client.Resent) bool { return r.Outcome != "done" }) {
 		t.Fatalf("settling the outcome of %s returned %+v, %v", service, decided, err)
 	}
 }

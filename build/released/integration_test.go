@@ -63,7 +63,7 @@ func correctRecords(t *testing.T, n *nodetest.Node, service string, count int, i
 		}
 		corrected := strings.Replace(original.Items[0].Editable.Text, invalid, valid, 1)
 		resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{id}, Input: &corrected, Key: "first"})
-		if err == nil && len(resent.Items) == 1 && resent.Items[0].MayBeOutdated && n.Name == restoredNode {
+		if err == nil && len(resent.Items) == 1 && resent.Items[0].Restored && n.Name == restoredNode {
 			resent, err = n.API.Resend(t.Context(), client.Resend{IDs: []string{id}, Input: &corrected, OverwriteNewer: true})
 		}
 		if err != nil || len(resent.Items) != 1 || resent.Items[0].Outcome != "done" {

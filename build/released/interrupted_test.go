@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire/todo"
 )
 
@@ -68,16 +69,18 @@ func checkMails(t *testing.T, n *nodetest.Node, p *partner, v variant) {
 		t.Fatalf("the unknown outcomes are %+v, %v, want two", unknown.Items, err)
 	}
 	slices.SortFunc(unknown.Items, func(a, b client.OnceRecord) int { return a.At.Compare(b.At) })
-	_, err = n.API.SettleOnce(t.Context(), client.OnceDecision{Key: unknown.Items[0].Key})
+	decided, err := n.API.SettleOnce(t.Context(), client.OnceDecision{Key: unknown.Items[0].Key})
 	must(t, err)
-	_, err = n.API.ReleaseOnce(t.Context(), client.OnceDecision{Key: unknown.Items[1].Key})
+	kittest.SendRestored(t, n.API, decided.Resent)
+	decided, err = n.API.ReleaseOnce(t.Context(), client.OnceDecision{Key: unknown.Items[1].Key})
 	must(t, err)
+	kittest.SendRestored(t, n.API, decided.Resent)
 	resent := p.expect(t, "mail ", "Notice N4 to dan@example.com,desk@example.com")[0]
 	if first := releasedDelivery(t, v.fixture, "partner.log", resent.text); resent != first {
 		t.Errorf("the resent mail is %q, want %q", resent, first)
 	}
 
-	_, err = n.API.Resend(t.Context(), client.Resend{IDs: rejectedRecords(t, n, "notices.run", 1)})
+	_, err = n.API.Resend(t.Context(), client.Resend{IDs: rejectedRecords(t, n, "notices.run", 1), OverwriteNewer: v.file == backupFile})
 	must(t, err)
 	p.expect(t, "mail ", "Notice N3 to late@example.com")
 	rejectedRecords(t, n, "notices.run", 0)

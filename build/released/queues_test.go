@@ -47,7 +47,7 @@ func checkQueues(t *testing.T, n *nodetest.Node) {
 	if err != nil || len(dead.Items) != 1 {
 		t.Fatalf("the dead letters are %+v, %v, want one", dead.Items, err)
 	}
-	resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{dead.Items[0].ID}})
+	resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{dead.Items[0].ID}, OverwriteNewer: n.Name == restoredNode})
 	if err != nil || len(resent.Items) != 1 || resent.Items[0].Outcome != "done" {
 		t.Errorf("resend returned %+v, %v", resent.Items, err)
 	}

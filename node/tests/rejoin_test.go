@@ -163,7 +163,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 		t.Error("an ID of the separated nodes was accepted again")
 	}
 	nodes[0].Apply(fmt.Sprintf(orders, true))
-	check(nodes[0].API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Unresolved: true}}))
+	check(nodes[0].API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Unresolved: true}, OverwriteNewer: true}))
 	await(1, 0)
 	start(2)
 	testkit.Eventually(t, "the second merge", func() bool {

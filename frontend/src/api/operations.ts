@@ -424,7 +424,7 @@ export const decideJoin = /* @__PURE__ */ operation<{
   body: DecideJoin
 }, void>('POST', '/join-requests/{id}')
 
-/** Deliver or discard the backlogs that a restore holds, or dismiss the item about lost request IDs. Returns 409 if a channel waits for no such decision. */
+/** Deliver or discard the backlogs that a restore holds, continue its sources, or dismiss the item about lost request IDs. Returns 409 if a channel waits for no such decision. */
 export const decideRestored = /* @__PURE__ */ operation<{
   body: RestoreDecision
 }, RestoreDecided>('POST', '/restored')

@@ -3022,7 +3022,7 @@ export interface Resend {
   dry_run?: boolean;
   /** skip resolved messages in ids instead of resending them; a query always omits them */
   skip_resolved?: boolean;
-  /** also send the records of an integration whose key later input has written, or may have written. By default, they are held back, and their message stays unresolved */
+  /** also send the records of an integration whose key later input has written, or may have written, and the messages that predate a restore. By default, they are held back, and their message stays unresolved */
   overwrite_newer?: boolean;
   /** hold back such records; this is the default */
   skip_outdated?: boolean;
@@ -3059,6 +3059,8 @@ export interface Resent {
   may_be_outdated?: boolean;
   /** its outdated records were held back or, without outdated, an identical request has since been delivered; discard the message, or resend it with overwrite_newer */
   held?: boolean;
+  /** it predates a restore, and may have been delivered after the backup; without overwrite_newer, it is held back as a whole */
+  restored?: boolean;
   /** the original message; only in a dry run */
   message?: Message;
   /** the complete original input, if edit was set and the message can be corrected */
@@ -6772,11 +6774,11 @@ export interface UploadedCertificate {
 
 /** RestoreDecision decides on channels after a restore. Exactly one of Channels and All must be set. */
 export interface RestoreDecision {
-  /** deliver or discard a restored backlog, or dismiss the item about the request IDs of an MCP channel */
+  /** deliver or discard a restored backlog, deliver from the restored position of a source, or dismiss the item about the request IDs of an MCP channel */
   decision: string;
-  /** their names */
+  /** their names, or those of jobs */
   channels?: string[];
-  /** all channels that wait for this decision */
+  /** all channels and jobs that wait for this decision */
   all?: boolean;
 }
 
@@ -6974,7 +6976,7 @@ export interface TodoItem {
   action: string;
   /** the minimum role for the action */
   role: Role;
-  /** parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them */
+  /** parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, source, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them */
   reason?: string;
   /** parked_run: the step; approval: the awaited signals */
   step?: string;
@@ -6986,9 +6988,9 @@ export interface TodoItem {
   service?: string;
   /** outcome: the connection whose remote system must be checked */
   connection?: string;
-  /** the item has nothing that changed after this time; a bulk action should skip what did */
+  /** the item asks about nothing that changed after this time; a bulk action should skip what did */
   as_of?: string;
-  /** failed_runs: some failed before a restore, so their reruns park before each step */
+  /** failed_runs: some failed before a restore, so their reruns park before each step; failed_messages and rejected_records: those up to as_of predate a restore, so only a resend with overwrite_newer sends them */
   restored?: boolean;
   /** parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them */
   not_deployed?: boolean;
@@ -6996,7 +6998,7 @@ export interface TodoItem {
   waiting?: number;
   /** only for backlog */
   backlog?: Subscription;
-  /** request_ids and a paused backlog: the period whose work the restored cluster does not know */
+  /** request_ids, and a paused backlog or source: the period whose work the restored cluster does not know */
   lost?: TodoPeriod;
   /** only for position_reset */
   position?: PositionReset;
@@ -7028,7 +7030,8 @@ export interface TodoItem {
 
 /** TodoPeriod is the time between a backup and its restore. */
 export interface TodoPeriod {
-  from: string;
+  /** absent if it is unknown */
+  from?: string;
   to: string;
 }
 
@@ -7346,6 +7349,7 @@ export const CauseCode = {
   JobFailures: "job_failures",
   ChangedInput: "changed_input",
   RestoredBacklog: "restored_backlog",
+  RestoredSource: "restored_source",
   RestoredRun: "restored_run",
   RestoredSchedule: "restored_schedule",
   Throttled: "throttled",
@@ -7502,6 +7506,7 @@ export const Code = {
   FileExists: "send_file_exists",
   OtherPath: "send_other_path",
   HeldBack: "held_back",
+  Restored: "restored",
 } as const;
 /** Text holds the texts that clients recognize. */
 export const Text = {

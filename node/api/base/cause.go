@@ -45,6 +45,7 @@ const (
 	CauseJobFailures      = "job_failures"      // the job has reached its limit of consecutive failures
 	CauseChangedInput     = "changed_input"     // failures have paused an integration whose input lacks fields; fields
 	CauseRestoredBacklog  = "restored_backlog"  // of a channel
+	CauseRestoredSource   = "restored_source"   // of a channel
 	CauseRestoredRun      = "restored_run"      // of a workflow run
 	CauseRestoredSchedule = "restored_schedule" // of a backup schedule
 )

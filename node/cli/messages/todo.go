@@ -136,7 +136,7 @@ func describeItem(item todo.TodoItem) string {
 			return fmt.Sprintf("the %s's setting %s", s.Kind, s.Field)
 		}
 	case todo.KindPaused:
-		nouns := map[string]string{todo.PausedRuns: "run", todo.PausedBacklog: "message", todo.PausedJob: "job", todo.PausedBackup: "backup schedule"}
+		nouns := map[string]string{todo.PausedRuns: "run", todo.PausedBacklog: "message", todo.PausedSource: "source", todo.PausedJob: "job", todo.PausedBackup: "backup schedule"}
 		return screen.Plural(item.Count, "paused "+cmp.Or(nouns[item.Reason], "item"))
 	}
 	return screen.Plural(item.Count, strings.TrimSuffix(strings.ReplaceAll(item.Kind, "_", " "), "s"))

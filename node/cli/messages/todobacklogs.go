@@ -20,11 +20,20 @@ func orphanChoices(item todo.TodoItem) []choice {
 
 func restoredChoices(item todo.TodoItem) []choice {
 	period := fmt.Sprintf("between %s and %s", screen.LocalTime(item.Lost.From), screen.LocalTime(item.Lost.To))
+	if item.Lost.From.IsZero() {
+		period = "before " + screen.LocalTime(item.Lost.To)
+	}
 	decide := func(decision string) suggestion { return suggest("restored "+decision, item.Subject) }
 	if item.Kind == todo.KindRequestIDs {
 		return []choice{
 			choose("the request IDs of tool calls " + period + " are unknown, so a repeated call acts again"),
 			choose("once no agent will repeat those calls:", decide(pause.Dismiss)),
+		}
+	}
+	if item.Reason == todo.PausedSource {
+		return []choice{
+			choose("its position was restored, so it would process again what the original cluster completed " + period),
+			choose("once that input is removed or skipped, or if a repetition is harmless (--all instead of the name decides for all backlogs and sources):", decide(pause.Deliver)),
 		}
 	}
 	return []choice{

@@ -81,6 +81,10 @@ func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covere
 		choices = parkedChoices(item)
 	case item.Kind == todo.KindFailedRuns && item.Service != "":
 		choices = failedRunChoices(item)
+	case item.Restored && item.Failure != nil && item.Reason != todo.ReasonOrphaned:
+		choices = restoredFailureChoices(item)
+	case item.Restored && len(item.Records) > 0:
+		return restoredRecordChoices(item), int64(len(item.Records))
 	case len(item.Messages) > 0:
 		return singleMessageChoices(item), int64(len(item.Messages))
 	case item.Failure != nil:

@@ -71,10 +71,10 @@ Never run the old nodes and the restored node as the same cluster: they would
 accept changes and process work independently. Shut down the old nodes
 permanently before starting this one.
 
-A channel with a restored backlog delivers nothing until you decide on it with
-"signalbox restored", because the original may have delivered it.
+A channel or job with a restored backlog or position delivers nothing until you
+decide with "signalbox restored", because the original may have done that work.
 
-Without --paused, the node runs jobs and consumes messages and files
+Without --paused, the node runs other jobs and consumes other messages and files
 as soon as it starts. With --paused, it contacts no other system until you run
 "signalbox resume"; always use it for a test copy. To reach a site through its
 relay meanwhile, add --start-tunnels.`

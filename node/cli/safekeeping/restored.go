@@ -14,13 +14,17 @@ import (
 
 func newRestored(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "restored deliver|discard|dismiss [CHANNEL...]", Short: "Deliver or discard the backlogs that a restore holds",
+		Use: "restored deliver|discard|dismiss [CHANNEL...]", Short: "Decide on the backlogs and sources that a restore holds",
 		Long: `The original cluster may have delivered a backlog after its backup. A second
 delivery could repeat an effect, or overwrite a newer value. After a restore, a
 channel with a backlog therefore stores new messages, but delivers none until
 you decide. "signalbox todo" lists these channels. Check the receiver first.
 
-deliver releases the backlog. discard permanently deletes the restored messages,
+A channel or job with a stored position waits too, because it would process
+again what the original has completed. CHANNEL can be the name of such a job.
+
+deliver releases the backlog, or continues at the restored position.
+discard permanently deletes the restored messages,
 and delivers those that have arrived since. dismiss removes the item about the
 request IDs that an MCP channel has lost.
 
@@ -30,7 +34,7 @@ operator has decided first.`,
   signalbox restored deliver --all`,
 		Args: cobra.ArbitraryArgs, ValidArgs: []string{pause.Deliver, pause.Discard, pause.Dismiss},
 	}
-	all := cmd.Flags().Bool("all", false, "decide for all channels that wait for this decision")
+	all := cmd.Flags().Bool("all", false, "decide for all channels and jobs that wait for this decision")
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 		if len(given) == 0 || *all == (len(given) > 1) {
 			return command.Usagef("give deliver, discard or dismiss, and either CHANNEL or --all")
@@ -44,6 +48,10 @@ operator has decided first.`,
 			channels := screen.Plural(len(out.Channels), "channel")
 			if in.Decision == pause.Dismiss {
 				o.Line("dismissed the item of %s", channels)
+				return
+			}
+			if in.Decision == pause.Deliver && out.Messages == 0 {
+				o.Line("released %s", screen.Plural(len(out.Channels), "source"))
 				return
 			}
 			o.Line("%s %s of %s", screen.Pick(in.Decision == pause.Discard, "deleted", "released"), screen.Plural(out.Messages, "restored message"), channels)

@@ -67,7 +67,7 @@ func showPause(o *screen.Screen, before, p client.ClusterPause) {
 		o.Line("The cluster is %s paused.", screen.Pick(before.Paused, "no longer", "not"))
 		for _, item := range before.Items {
 			if item.OwnPause && item.Kind == "channel" {
-				o.Line("channel/%s waits for a decision on its restored backlog; see signalbox todo", screen.Clean(item.Name))
+				o.Line("channel/%s waits for a decision on its restored backlog or position; see signalbox todo", screen.Clean(item.Name))
 			} else if item.OwnPause {
 				o.Line("%s/%s retains its own pause; see signalbox %s resume --help", item.Kind, screen.Clean(item.Name), item.Kind)
 			}

@@ -158,8 +158,9 @@ func TestFailedFilesAreRepairedAfterARestore(t *testing.T) {
 	s.restore()
 
 	s.awaitFailedInputs(3)
-	s.resend(cids["resent"], "")
-	s.resend(cids["corrected"], "sku,qty\nA,2\n")
+	s.equal("held back", s.tryResend(cids["resent"], client.Resend{}).Held, true)
+	s.equal("resent", s.tryResend(cids["resent"], client.Resend{OverwriteNewer: true}).Outcome, "done")
+	s.equal("corrected", s.tryResend(cids["corrected"], client.Resend{OverwriteNewer: true, Input: new("sku,qty\nA,2\n")}).Outcome, "done")
 	_, err := s.API.Discard(t.Context(), api.Discard{IDs: []string{cids["discarded"]}})
 	s.must(err)
 	s.awaitFailedInputs(0)

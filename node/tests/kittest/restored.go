@@ -14,3 +14,15 @@ func DeliverRestored(t *testing.T, c *client.Client) {
 	decision := wire.Body[pause.RestoreDecision]{Body: pause.RestoreDecision{Decision: pause.Deliver, All: true}}
 	Must(client.Call(t.Context(), c, pause.DecideRestored, decision))(t)
 }
+
+// SendRestored sends the messages anyway that a resend has held back because they predate a restore. It returns the
+// results with theirs replaced.
+func SendRestored(t *testing.T, c *client.Client, results []client.Resent) []client.Resent {
+	t.Helper()
+	for i, r := range results {
+		if r.Held && r.Restored {
+			results[i] = Must(c.Resend(t.Context(), client.Resend{IDs: []string{r.ID}, OverwriteNewer: true}))(t).Items[0]
+		}
+	}
+	return results
+}

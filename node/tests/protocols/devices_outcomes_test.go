@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 )
 
 const shopServices = `import { service, ServiceError } from "@signalbox/sdk";
@@ -100,7 +101,7 @@ func decide(t *testing.T, n *nodetest.Node, key string, happened bool) {
 		}
 		return n.API.ReleaseOnce(t.Context(), client.OnceDecision{Key: key})
 	}
-	if out, err := send(happened); err != nil || len(out.Resent) != 1 || out.Resent[0].Outcome != "done" {
+	if out, err := send(happened); err != nil || len(out.Resent) != 1 || kittest.SendRestored(t, n.API, out.Resent)[0].Outcome != "done" {
 		t.Fatalf("decide %s: %+v, %v", key, out, err)
 	}
 	for _, happened := range []bool{true, false} {
@@ -150,7 +151,7 @@ func settlePayments(t *testing.T, n *nodetest.Node, restore bool) {
 	decide(t, n, "pay/charged", true)
 	decide(t, n, "pay/dropped", false)
 	decide(t, n, "pay/throttled", false)
-	if _, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{unresolved(t, n, 1)[0].ID}}); err != nil {
+	if _, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{unresolved(t, n, 1)[0].ID}, OverwriteNewer: restore}); err != nil {
 		t.Fatal(err)
 	}
 	want := map[string]int{}

@@ -25,7 +25,7 @@ func TestReadingsSurviveARestore(t *testing.T) {
 
 	n, r = startNodeIn(t, restoreBackup(t, n))
 	r.await(t, `{"n":2}`)
-	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{unresolved(t, n, 1)[0].ID}}); err != nil || out.Items[0].Outcome != "done" {
+	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{unresolved(t, n, 1)[0].ID}, OverwriteNewer: true}); err != nil || out.Items[0].Outcome != "done" {
 		t.Fatalf("resend of %+v: got %+v, %v", failed, out, err)
 	}
 	r.await(t, `{"n":1}`)

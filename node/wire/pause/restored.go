@@ -10,16 +10,16 @@ import (
 
 // The values of [RestoreDecision.Decision].
 const (
-	Deliver = "deliver" // a restored backlog
-	Discard = "discard" // its messages, but not those that have arrived since
+	Deliver = "deliver" // a restored backlog, or what a source has after its restored position
+	Discard = "discard" // the messages of a backlog, but not those that have arrived since
 	Dismiss = "dismiss" // the item about lost request IDs
 )
 
 // RestoreDecision decides on channels after a restore. Exactly one of Channels and All must be set.
 type RestoreDecision struct {
-	Decision string   `json:"decision" jsonschema:"deliver or discard a restored backlog, or dismiss the item about the request IDs of an MCP channel"`
-	Channels []string `json:"channels,omitempty" jsonschema:"their names"`
-	All      bool     `json:"all,omitempty" jsonschema:"all channels that wait for this decision"`
+	Decision string   `json:"decision" jsonschema:"deliver or discard a restored backlog, deliver from the restored position of a source, or dismiss the item about the request IDs of an MCP channel"`
+	Channels []string `json:"channels,omitempty" jsonschema:"their names, or those of jobs"`
+	All      bool     `json:"all,omitempty" jsonschema:"all channels and jobs that wait for this decision"`
 }
 
 // RestoreDecided is the result of a [RestoreDecision].
@@ -36,5 +36,5 @@ var DecideRestored = wire.Op[wire.Body[RestoreDecision], RestoreDecided]{
 	Role:    odb.Admin,
 	Effect:  wire.Destructive,
 	Timeout: time.Hour,
-	Summary: "Deliver or discard the backlogs that a restore holds, or dismiss the item about lost request IDs. Returns 409 if a channel waits for no such decision.",
+	Summary: "Deliver or discard the backlogs that a restore holds, continue its sources, or dismiss the item about lost request IDs. Returns 409 if a channel waits for no such decision.",
 }

@@ -53,6 +53,7 @@ const (
 	PausedCluster = "cluster" // by a restore or salvage
 	PausedRuns    = "runs"    // of a workflow, by a restore
 	PausedBacklog = "backlog" // of a channel, by a restore
+	PausedSource  = "source"  // a channel or job with a stored position, by a restore
 	PausedJob     = "job"     // by its limit of failures
 	PausedBackup  = "backup"  // a backup schedule, by a restore
 )
@@ -105,7 +106,7 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	Due     time.Time `json:"due,omitzero" jsonschema:"the earliest time at which one expires without a decision"`
 	Action  string    `json:"action" jsonschema:"approve, settle, retry, rerun, correct, edit, resend, discard, move, fix, confirm, review or resume; later releases add others"`
 	Role    odb.Role  `json:"role" jsonschema:"the minimum role for the action"`
-	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them"`
+	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, source, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them"`
 	Step    string    `json:"step,omitempty" jsonschema:"parked_run: the step; approval: the awaited signals"`
 
 	Detail     string      `json:"detail,omitempty" jsonschema:"the error or the reason, in English"`
@@ -113,13 +114,13 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	Service    string      `json:"service,omitempty" jsonschema:"the service or workflow"`
 	Connection string      `json:"connection,omitempty" jsonschema:"outcome: the connection whose remote system must be checked"`
 
-	AsOf        time.Time `json:"as_of,omitzero" jsonschema:"the item has nothing that changed after this time; a bulk action should skip what did"`
-	Restored    bool      `json:"restored,omitempty" jsonschema:"failed_runs: some failed before a restore, so their reruns park before each step"`
+	AsOf        time.Time `json:"as_of,omitzero" jsonschema:"the item asks about nothing that changed after this time; a bulk action should skip what did"`
+	Restored    bool      `json:"restored,omitempty" jsonschema:"failed_runs: some failed before a restore, so their reruns park before each step; failed_messages and rejected_records: those up to as_of predate a restore, so only a resend with overwrite_newer sends them"`
 	NotDeployed bool      `json:"not_deployed,omitempty" jsonschema:"parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them"`
 
 	Waiting int64             `json:"waiting,omitempty" jsonschema:"with the reason queue_stopped: the messages that wait in the queue"`
 	Backlog *api.Subscription `json:"backlog,omitempty" jsonschema:"only for backlog"`
-	Lost    *TodoPeriod       `json:"lost,omitempty" jsonschema:"request_ids and a paused backlog: the period whose work the restored cluster does not know"`
+	Lost    *TodoPeriod       `json:"lost,omitempty" jsonschema:"request_ids, and a paused backlog or source: the period whose work the restored cluster does not know"`
 
 	Position *channels.PositionReset `json:"position,omitempty" jsonschema:"only for position_reset"`
 
@@ -142,7 +143,7 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 
 // TodoPeriod is the time between a backup and its restore.
 type TodoPeriod struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
-	From time.Time `json:"from"`
+	From time.Time `json:"from,omitzero" jsonschema:"absent if it is unknown"`
 	To   time.Time `json:"to"`
 }
 

@@ -24,12 +24,12 @@ export function OrphanedBacklog({ cluster, item: { backlog, role }, start }: Ite
   )
 }
 
-export function RestoredChannel({ cluster, item: { kind, lost, subject, count, role }, start }: ItemProps): ReactNode {
+export function RestoredChannel({ cluster, item: { kind, reason, lost, subject, count, role }, start }: ItemProps): ReactNode {
   if (!lost) return null
-  const decisions = kind === 'request_ids' ? (['dismiss'] as const) : (['discard', 'deliver'] as const)
+  const decisions = kind === 'request_ids' ? (['dismiss'] as const) : reason === 'source' ? (['continue'] as const) : (['discard', 'deliver'] as const)
   return (
     <>
-      <p>{t('todo.lost', { from: time(lost.from), to: time(lost.to) })}</p>
+      <p>{lost.from ? t('todo.lost', { from: time(lost.from), to: time(lost.to) }) : t('todo.lost.before', { to: time(lost.to) })}</p>
       <div className="row wrap end">
         {may(cluster, role) && decisions.map((decision) => (
           <Button key={decision} variant="default" onClick={() => start({ type: 'restored', cluster, channel: subject, count, decision })}>{t(`todo.restoredChannel.${decision}`)}…</Button>

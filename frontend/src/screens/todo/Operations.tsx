@@ -14,7 +14,7 @@ export function Paused(props: ItemProps): ReactNode {
   const { cluster, item: { reason, subject, cause, detail, role }, start } = props
   const primary = !isIntendedPause(cluster, props.item)
   if (reason === 'runs') return <RunActions {...props} all={['resume']} />
-  if (reason === 'backlog') return <RestoredChannel {...props} />
+  if (reason === 'backlog' || reason === 'source') return <RestoredChannel {...props} />
   if (reason !== 'cluster' && reason !== 'job' && reason !== 'backup') return <Other {...props} />
   return (
     <>

@@ -7,17 +7,20 @@ import { t } from '../../text'
 export function heldText(items: readonly Resent[]): string {
   const count = (uncertain: boolean): number => items.filter((one) => one.held === true && (one.may_be_outdated === true) === uncertain).reduce((sum, one) => sum + (one.outdated ?? 0), 0)
   const [certain, possible] = [count(false), count(true)]
-  const equal = items.filter((one) => one.held === true && !one.outdated).length
-  return [equal > 0 && t('resend.held.equal', { n: equal }), certain > 0 && t('resend.held', { n: certain }), possible > 0 && t('resend.held.possible', { n: possible })].filter(Boolean).join(' ')
+  const equal = items.filter((one) => one.held === true && !one.outdated && !one.restored).length
+  const restored = items.filter((one) => one.held === true && one.restored).length
+  return [restored > 0 && t('resend.held.restored', { n: restored }), equal > 0 && t('resend.held.equal', { n: equal }), certain > 0 && t('resend.held', { n: certain }), possible > 0 && t('resend.held.possible', { n: possible })].filter(Boolean).join(' ')
 }
 
 /** Offers to send the outdated records that a resend has held back. Nothing if there are none. */
 export function HeldBack({ items = [], busy = false, onSend }: { items: readonly Resent[] | undefined; busy?: boolean; onSend: () => void }): ReactNode {
   const text = heldText(items)
   if (text === '') return null
+  const held = items.filter((one) => one.held)
+  const help = held.some((one) => one.restored) ? 'resend.restored.help' : held.some((one) => one.outdated) ? 'resend.held.help' : 'resend.delivered.waiting'
   return (
     <div className="box warn" role="alert">
-      <p><strong>{text}</strong> {t(items.some((one) => one.held === true && one.outdated) ? 'resend.held.help' : 'resend.delivered.waiting')}</p>
+      <p><strong>{text}</strong> {t(help)}</p>
       <Button variant="default" loading={busy} onClick={onSend}>{t('resend.held.send')}</Button>
     </div>
   )

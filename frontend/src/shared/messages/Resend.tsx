@@ -66,6 +66,7 @@ export function ResendDialog({ cluster, ids, query, total, skipResolved, onClose
           <>
             <Missing coverage={coverage} />
             <ResendDuringPause cluster={cluster} of={items} />
+            {items.some((one) => one.restored) && <p>{t('resend.restored.ahead')}</p>}
             {mayBeOutdated && <p>{t('resend.held.ahead')}</p>}
             {repeats.length > 0 && (
               <div className="box warn" role="alert">

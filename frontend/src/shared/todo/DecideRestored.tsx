@@ -1,4 +1,4 @@
-// Delivers or discards a restored backlog, or dismisses the item about lost request IDs.
+// Delivers or discards a restored backlog, continues a source, or dismisses the item about lost request IDs.
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import * as api from '../../api/operations'
@@ -13,15 +13,16 @@ type Props = Extract<Task, { type: 'restored' }> & { onClose: () => void }
 
 export function DecideRestored({ cluster, channel, count, decision, onClose }: Props): ReactNode {
   const queries = useQueryClient()
+  const verb = decision === 'continue' ? 'deliver' : decision
   const decide = useMutation({
-    mutationFn: () => api.decideRestored(cluster.id, { body: { decision, channels: [channel] } }, { headers: confirmed(cluster) }),
+    mutationFn: () => api.decideRestored(cluster.id, { body: { decision: verb, channels: [channel] } }, { headers: confirmed(cluster) }),
     onSuccess: onClose,
     onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id] }),
   })
   return (
     <Confirm
       cluster={cluster} title={t(`todo.restoredChannel.${decision}.title`, { name: channel, n: count })} action={t(`todo.restoredChannel.${decision}`)} busy={decide.isPending}
-      aside={<CopyCommand cluster={cluster} words={['restored', decision, channel]} />} onConfirm={() => decide.mutate()} onClose={onClose}
+      aside={<CopyCommand cluster={cluster} words={['restored', verb, channel]} />} onConfirm={() => decide.mutate()} onClose={onClose}
     >
       <p>{t(`todo.restoredChannel.${decision}.help`)}</p>
       {decide.isError && <Failed error={decide.error} />}

@@ -21,6 +21,7 @@ const isFinal = ({ kind, count, runs = [] }: TodoItem): boolean => kind === 'fai
 export function helpOf(item: TodoItem): string | undefined {
   const { kind, reason, action } = item
   if (needsNewName(item)) return t('todo.help.notDeployed')
+  if (item.restored && kind !== 'failed_runs' && reason !== 'orphaned') return t('todo.help.restored')
   if (isFinal(item)) return t('todo.help.noRerun')
   return optionalText(`todo.help.${kind}.${reason}`) ?? optionalText(`todo.help.${reason}`) ?? optionalText(`todo.help.${kind}.${action}`) ?? optionalText(`todo.help.${kind}`)
 }

@@ -26,6 +26,6 @@ export type Task = { cluster: Cluster } & (
   | { type: 'position'; channel: string; position: NonNullable<TodoItem['position']>; from: 'start' | 'saved' }
   | { type: 'setting'; kind: string; definition: string; integrations?: string[] | undefined; reason: string; verb: 'adopt' | 'keep' }
   | { type: 'move' | 'purge'; of: Subscription }
-  | { type: 'restored'; channel: string; count: number; decision: 'deliver' | 'discard' | 'dismiss' }
+  | { type: 'restored'; channel: string; count: number; decision: 'deliver' | 'discard' | 'dismiss' | 'continue' }
   | { type: 'job' | 'backup'; name: string }
 )

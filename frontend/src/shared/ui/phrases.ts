@@ -44,6 +44,7 @@ const phrases: readonly (readonly [RegExp, Key])[] = [
   [/^(?<path>\S+): the message has no such segment; to change it only where it occurs, use (?<each>\S+)$/, 'phrase.hl7.missing'],
   [/^(?:.*: )?nothing was sent, because this changes or removes data that was already delivered to (?<names>.+?) and must be corrected there; to continue, choose in the correction form .+$/, 'phrase.resend.contradicts'],
   [/^later input has written records; a resend can overwrite newer values$/, 'phrase.resend.newer'],
+  [/^it predates the restore, and may have been delivered after the backup$/, 'phrase.resend.restored'],
   [/^the input lacks (?<absent>\d+) of the (?<rows>\d+) rows of the table (?<table>.+), which exceeds max_removed; its records are written, but no row was removed; confirm .+$/, 'phrase.mirror.absent'],
   [/^the input lacks (?<absent>\d+) of the (?<rows>\d+) rows of the table (?<table>.+), and may be incomplete \((?<sign>.+)\); its records are written, .+$/, 'phrase.mirror.doubtful'],
   [/^the input may be truncated, because it does not end with a line break; [^;]+; confirm .+$/, 'phrase.mirror.truncated'],

@@ -15,7 +15,7 @@ type stoppedStore interface {
 	PauseWorkflowRuns(ctx context.Context) (int64, error)
 }
 
-// pause pauses the workflow runs, the backlogs and, if required, the cluster. It is not part of fill, which the
+// pause pauses the workflow runs, the backlogs, the sources with a position and, if required, the cluster. It is not part of fill, which the
 // repetition of an interrupted restore can skip.
 func (r *restorer) pause(ctx context.Context, store stoppedStore) (err error) {
 	if r.pausedRuns, err = store.PauseWorkflowRuns(ctx); err != nil {
@@ -25,6 +25,11 @@ func (r *restorer) pause(ctx context.Context, store stoppedStore) (err error) {
 	if r.heldBacklogs, err = stopped.HoldRestored(ctx, r.sum.MadeAt); err != nil {
 		return err
 	}
+	jobs, err := holdJobs(ctx, store)
+	if err != nil {
+		return err
+	}
+	r.heldBacklogs += jobs
 	if r.paused = r.cfg.Paused || r.carried.Paused; r.paused {
 		return stopped.Pause(ctx, pause.RestoreReason(r.sum.MadeAt), r.cfg.StartTunnels)
 	}

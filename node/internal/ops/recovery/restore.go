@@ -56,7 +56,7 @@ type Restored struct {
 	FloatingAddress string
 	Paused          bool
 	PausedRuns      int64    // of workflows; they are paused even if the cluster is not
-	HeldBacklogs    int      // of channels; so are these
+	HeldBacklogs    int      // channels and jobs that wait for a decision
 	SignIns         []string // the security definitions whose refresh tokens a test copy does not use
 	Databases       []RestoredDatabase
 }
@@ -64,9 +64,9 @@ type Restored struct {
 // PausedRunsNote tells the user what to do about the paused workflow runs.
 func (r Restored) PausedRunsNote() string { return sqldb.PausedRunsNote(r.PausedRuns) }
 
-// HeldBacklogsNote tells the user what to do about the restored backlogs.
+// HeldBacklogsNote tells the user what to do about the restored backlogs and positions.
 func HeldBacklogsNote(count int) string {
-	return fmt.Sprintf("Channels with a restored backlog (%d) deliver nothing until you decide, because the original may have delivered it. See To do, or signalbox todo.", count)
+	return fmt.Sprintf("Channels and jobs with a restored backlog or position (%d) deliver nothing until you decide, because the original may have done that work. See To do, or signalbox todo.", count)
 }
 
 // Restore makes a node of a backup: folder, settings, certificate authority, key

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/storage/pause"
 	pausewire "signalbox.internal/node/wire/pause"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -18,7 +19,7 @@ const (
 	applyTimeout = 15 * time.Second
 )
 
-// Decide ends the wait of channels after a restore. It returns the channels that it has completed, also with an error.
+// Decide ends the wait of channels and jobs after a restore. It returns those that it has completed, also with an error.
 // An interrupted discard leaves the rest of its backlog held, so it can be repeated.
 func (m Manager) Decide(ctx context.Context, in pausewire.RestoreDecision) (pausewire.RestoreDecided, error) {
 	out := pausewire.RestoreDecided{Channels: []string{}}
@@ -26,13 +27,24 @@ func (m Manager) Decide(ctx context.Context, in pausewire.RestoreDecision) (paus
 	if err != nil {
 		return out, fmt.Errorf("%s: %w", opDecide, err)
 	}
-	channels, err := selectRestored(m.Reconciler.Snapshot(), controls, in)
+	states, err := m.JobStates(ctx)
+	if err != nil {
+		return out, fmt.Errorf("%s: %w", opDecide, err)
+	}
+	snap := m.Reconciler.Snapshot()
+	for _, job := range pause.HeldJobs(snap, states) {
+		controls[job.ID] = odb.ChannelControl{Restored: odb.RestoredChannel{At: job.Since, Source: true}}
+	}
+	selected, err := selectRestored(snap, controls, in)
 	if err != nil {
 		return out, err
 	}
-	for _, d := range channels {
+	for _, d := range selected {
 		restored := controls[d.ID].Restored
-		if in.Decision == pausewire.Discard {
+		switch {
+		case d.Kind == "job":
+			err = m.PauseJob(ctx, odb.JobState{Job: d.ID})
+		case in.Decision == pausewire.Discard:
 			err = m.discard(ctx, d.ID, restored.LastSeq)
 		}
 		if err == nil {
@@ -47,35 +59,40 @@ func (m Manager) Decide(ctx context.Context, in pausewire.RestoreDecision) (paus
 	return out, nil
 }
 
-// selectRestored returns the channels to which a decision applies.
-func selectRestored(snap *odb.Snapshot, controls map[string]odb.ChannelControl, in pausewire.RestoreDecision) (channels []odb.Definition, err error) {
+// selectRestored returns the channels and jobs to which a decision applies.
+func selectRestored(snap *odb.Snapshot, controls map[string]odb.ChannelControl, in pausewire.RestoreDecision) ([]odb.Definition, error) {
 	if !slices.Contains([]string{pausewire.Deliver, pausewire.Discard, pausewire.Dismiss}, in.Decision) {
 		return nil, odb.Errorf(odb.Invalid, opDecide, "", "the decision must be deliver, discard or dismiss, not %.50q", in.Decision)
 	}
 	if in.All == (len(in.Channels) > 0) {
 		return nil, odb.Errorf(odb.Invalid, opDecide, "", "exactly one of channels and all is required")
 	}
-	waits := func(d odb.Definition) bool {
-		restored := controls[d.ID].Restored
-		return !restored.At.IsZero() && (restored.Messages == 0) == (in.Decision == pausewire.Dismiss)
-	}
+	all := slices.Concat(snap.List("channel"), snap.List("job"))
+	waiting := slices.DeleteFunc(slices.Clone(all), func(d odb.Definition) bool { return !accepts(controls[d.ID].Restored, in.Decision) })
 	named := map[string]bool{}
-	for _, name := range in.Channels {
-		d, exists := snap.Get("channel", odb.CleanName(name))
-		if !exists {
-			return nil, odb.Errorf(odb.NotFound, opDecide, "", "the channel %.200q does not exist; nothing was changed; signalbox todo lists what waits", name)
+	for _, given := range in.Channels {
+		name := odb.CleanName(given)
+		hasName := func(d odb.Definition) bool { return d.Name == name }
+		if !slices.ContainsFunc(all, hasName) {
+			return nil, odb.Errorf(odb.NotFound, opDecide, "", "the channel or job %.200q does not exist; nothing was changed; signalbox todo lists what waits", given)
 		}
-		if !waits(d) {
-			return nil, odb.Errorf(odb.Conflict, opDecide, "", "the channel %s has nothing to %s; another operator may have decided first; nothing was changed", d.Name, in.Decision)
+		if !slices.ContainsFunc(waiting, hasName) {
+			return nil, odb.Errorf(odb.Conflict, opDecide, "", "%s has nothing to %s; another operator may have decided first; nothing was changed", name, in.Decision)
 		}
-		named[d.ID] = true
+		named[name] = true
 	}
-	for _, d := range snap.List("channel") {
-		if named[d.ID] || in.All && waits(d) {
-			channels = append(channels, d)
-		}
+	return slices.DeleteFunc(waiting, func(d odb.Definition) bool { return !in.All && !named[d.Name] }), nil
+}
+
+// accepts reports whether a decision applies to what a restore has left of a channel or job.
+func accepts(restored odb.RestoredChannel, decision string) bool {
+	switch decision {
+	case pausewire.Deliver:
+		return restored.Waits()
+	case pausewire.Discard:
+		return restored.Messages > 0
 	}
-	return channels, nil
+	return !restored.At.IsZero() && !restored.Waits()
 }
 
 // discard deletes the messages of a held queue up to a sequence number.

@@ -27,6 +27,7 @@ type Manager struct {
 
 	Subscriptions func(context.Context) ([]api.Subscription, error)
 	JobStates     func(context.Context) ([]odb.JobState, error)
+	PauseJob      func(context.Context, odb.JobState) error
 	Backups       func(context.Context) ([]api.BackupSchedule, error)
 }
 

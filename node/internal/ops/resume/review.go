@@ -82,7 +82,7 @@ func (m Manager) Review(ctx context.Context) api.ClusterPause {
 		item := api.PausedItem{Kind: d.Kind, Name: d.Name, Paused: snap.Pause().Holds(d.ID), Needs: m.needs(snap, d)}
 		switch d.Kind {
 		case "channel":
-			item.OwnPause = snap.ChannelControls()[d.ID].Restored.Messages > 0
+			item.OwnPause = snap.ChannelControls()[d.ID].Restored.Waits()
 			if i := slices.IndexFunc(backlogs, func(s api.Subscription) bool { return s.ID == d.ID }); i >= 0 {
 				item.Backlog = &backlogs[i]
 			}

@@ -34,7 +34,7 @@ func (l *listing) addOrphanedBacklogs(ctx context.Context) error {
 	return err
 }
 
-// addRestoredChannels adds the backlogs that a restore holds, and the MCP channels whose request IDs it has lost.
+// addRestoredChannels adds the backlogs and sources that a restore holds, and the MCP channels whose request IDs it has lost.
 func (l *listing) addRestoredChannels(context.Context) error {
 	snap := l.Snapshot()
 	for _, channel := range odb.Each[*odb.ChannelSpec](snap) {
@@ -44,6 +44,8 @@ func (l *listing) addRestoredChannels(context.Context) error {
 		switch {
 		case restored.Messages > 0 && channel.S.Queued(): // otherwise it is orphaned
 			item.Count, item.Service = restored.Messages, channel.S.Service
+		case restored.Source:
+			item.Reason, item.Service = todowire.PausedSource, channel.S.Service
 		case restored.Messages == 0 && !restored.At.IsZero():
 			item.Kind, item.Action, item.Reason = todowire.KindRequestIDs, todowire.ActionReview, ""
 		default:

@@ -75,6 +75,7 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 	own := &todowire.TodoItem{Kind: todowire.KindRejectedRecords, Action: todowire.ActionCorrect, Role: odb.Operator}
 	last := own
 	var read, held int64
+	restoredAt := l.restoreTime(todowire.SourceIntegrations)
 	unknown, _ := l.unknown() //nolint:errcheck // addOutcomes reports it
 	err := l.EachLetter(ctx, deadletter.Query{Owner: owner, Oldest: true}, func(d deadletter.Letter) bool {
 		if unknown.HoldsRecord(d.CID) { // settling its mail resends it
@@ -89,10 +90,15 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 			last = own
 			own.Subject = cmp.Or(record.Integration, own.Subject, l.Cluster)
 			own.Service = cmp.Or(d.Service, own.Service)
+		}
+		if last == own && (!own.Restored || d.At.Before(restoredAt)) {
 			own.Records = append(own.Records, todowire.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason, Cause: ledger.CauseOf(record.Reason), Held: record.Held})
 		}
 		last.Count++
 		last.Since = instant.Earliest(last.Since, d.At)
+		if last == own {
+			markRestored(own, restoredAt)
+		}
 		read++
 		return read < todowire.MaxEntries || change != nil && read < maxRecordsRead
 	})

@@ -76,6 +76,8 @@ type listing struct {
 
 	backlogs func() ([]api.Subscription, error) // reads them once
 
+	restoredAt func() (time.Time, error) // reads it once
+
 	stopped map[string]int64 // the waiting messages of the stopped queues, by service; set by addFailedMessages
 
 	mu   sync.Mutex
@@ -90,6 +92,7 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	l := &listing{Sources: s, permission: p, started: time.Now().UTC()}
 	l.unknown = sync.OnceValues(func() (outcomes.Unknown, error) { return s.Outcomes(ctx, todowire.MaxEntries, p) })
 	l.backlogs = sync.OnceValues(func() ([]api.Subscription, error) { return s.Subscriptions(ctx) })
+	l.restoredAt = sync.OnceValues(func() (time.Time, error) { return s.RestoredAt(ctx) })
 
 	var readers sync.WaitGroup
 	read := func(source string, add func(context.Context) error) {
@@ -106,6 +109,7 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	read(todowire.SourceMessages, l.addFailedMessages)
 	read(todowire.SourceMessages, l.addOrphanedBacklogs)
 	read(todowire.SourcePauses, l.addRestoredChannels)
+	read(todowire.SourcePauses, l.addRestoredJobs)
 	read(todowire.SourcePauses, l.addPositionResets)
 	read(todowire.SourceIntegrations, l.addIntegrations)
 	read(todowire.SourceIntegrations, l.addRemovals)
@@ -122,7 +126,9 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 // add adds an item. distinct tells it from others that a viewer could not tell it from.
 func (l *listing) add(item todowire.TodoItem, distinct string) {
 	item.ID = idOf(item, distinct)
-	item.AsOf = l.asOf(item)
+	if item.AsOf.IsZero() {
+		item.AsOf = l.asOf(item)
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.list.Items = append(l.list.Items, item)

@@ -114,6 +114,8 @@ func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknow
 	if g.Sample.Code == todowire.CodeHeldBack {
 		item.Action, item.Reason = todowire.ActionResend, todowire.ReasonHeldBack
 	}
+	item.Restored = g.Sample.Code == todowire.CodeRestored
+	markRestored(&item, l.restoreTime(todowire.SourceMessages))
 	if g.Sample.Orphaned {
 		item.Reason = todowire.ReasonOrphaned
 	}
@@ -131,6 +133,8 @@ func actionFor(m api.Message) string {
 	switch {
 	case m.Orphaned:
 		return todowire.ActionFix
+	case m.Code == todowire.CodeRestored:
+		return todowire.ActionResend
 	case unread:
 		return todowire.ActionDiscard
 	case m.Diagnosis.Is(base.CauseConnectionReadOnly): // a setting must change, not the code

@@ -44,6 +44,7 @@ type (
 		Read        int64               `json:"read"`
 		State       json.RawMessage     `json:"state"`
 		Uncommitted bool                `json:"uncommitted,omitempty"`
+		Restored    bool                `json:"restored,omitempty"`
 		Targets     json.RawMessage     `json:"targets,omitempty"`
 		Marks       map[string][]string `json:"marks,omitempty"`
 	}
@@ -125,6 +126,9 @@ func (l *Ledger) claimOpen(ctx context.Context, a *attempt, keys []string, r *re
 		r.claims = append(r.claims, c)
 		entry, err := l.describeOpen(ctx, a.integration, c, stored.State)
 		if err != nil {
+			return err
+		}
+		if entry.Restored, err = l.predatesRestore(ctx, c.At); err != nil {
 			return err
 		}
 		r.Entries = append(r.Entries, entry)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/todo"
 )
 
 // A restored ODB lacks the progress and the written keys of the runs after its backup.
@@ -32,7 +33,7 @@ func (l *Ledger) checkRestoredFile(ctx context.Context, a *attempt) error {
 	case !isOlder:
 		return nil
 	}
-	return service.Errorf(http.StatusBadRequest, "file_failed",
+	return service.Errorf(http.StatusBadRequest, todo.CodeRestored,
 		"%s was being processed before the restore, and the backup does not show how much of it was delivered; "+
-			"check the targets, and then resend it to process every record, or discard it", a.file)
+			"check the targets, and then send it anyway to process every record, or discard it", a.file)
 }

@@ -9,10 +9,10 @@ import (
 	"signalbox.internal/odb"
 )
 
-// HoldRestored sets [odb.ChannelControl.Restored] for the channels that have a backlog or tools that write. It returns
-// the number of backlogs. All are held, because any service can have an effect that must not repeat, or overwrite a
-// newer value.
-func (s Stopped) HoldRestored(ctx context.Context, backup time.Time) (backlogs int, err error) {
+// HoldRestored sets [odb.ChannelControl.Restored] for the channels that have a backlog, a stored position or tools that
+// write. It returns the number that wait. All are held, because any service can have an effect that must not repeat, or
+// overwrite a newer value. backup is zero if the start of the loss is unknown.
+func (s Stopped) HoldRestored(ctx context.Context, backup time.Time) (held int, err error) {
 	restored, err := s.restoredChannels(ctx, odb.RestoredChannel{Backup: backup.UTC(), At: time.Now().UTC()})
 	if err != nil {
 		return 0, fmt.Errorf("read the restored backlogs: %w", err)
@@ -28,11 +28,30 @@ func (s Stopped) HoldRestored(ctx context.Context, backup time.Time) (backlogs i
 		return 0, fmt.Errorf("hold the restored backlogs: %w", err)
 	}
 	for _, r := range restored {
-		if r.Messages > 0 {
-			backlogs++
+		if r.Waits() {
+			held++
 		}
 	}
-	return backlogs, nil
+	return held, nil
+}
+
+// ByRestore is the [odb.JobState.By] of a job that waits for a decision after a restore.
+const ByRestore = "restore"
+
+// HeldJob is a job that waits for a decision after a restore.
+type HeldJob struct {
+	odb.Definition
+	Since time.Time
+}
+
+// HeldJobs returns the jobs that a restore has paused.
+func HeldJobs(snap *odb.Snapshot, states []odb.JobState) (held []HeldJob) {
+	for _, job := range snap.List("job") {
+		if i := slices.IndexFunc(states, func(s odb.JobState) bool { return s.Job == job.ID && s.Paused && s.By == ByRestore }); i >= 0 {
+			held = append(held, HeldJob{job, states[i].Since})
+		}
+	}
+	return held
 }
 
 func markRestored(all map[string]odb.ChannelControl, restored map[string]odb.RestoredChannel) {
@@ -58,6 +77,9 @@ func (s Stopped) restoredChannels(ctx context.Context, period odb.RestoredChanne
 		queued[c.ID] = c.S.Queued()
 		if slices.ContainsFunc(c.S.MCP.Tools, func(t odb.MCPTool) bool { return !t.ReadOnly }) {
 			restored[c.ID] = period
+		}
+		if c.S.StoresPosition() {
+			restored[c.ID] = odb.RestoredChannel{Backup: period.Backup, At: period.At, Source: true}
 		}
 	}
 	if err := s.releaseDue(ctx, queued); err != nil {

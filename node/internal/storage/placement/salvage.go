@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/platform/datadir"
@@ -92,5 +93,11 @@ func (s *Stopped) finishSalvage(ctx context.Context, db *sqldb.DB, report *odb.S
 	if err != nil || !report.Paused {
 		return err
 	}
-	return pause.Stopped{Dir: s.place.Dir, Cluster: s.cluster, ODB: db}.Pause(ctx, pause.SalvageReason, true)
+	stopped := pause.Stopped{Dir: s.place.Dir, Cluster: s.cluster, ODB: db}
+	if report.RecentLost {
+		if _, err := stopped.HoldRestored(ctx, time.Time{}); err != nil {
+			return err
+		}
+	}
+	return stopped.Pause(ctx, pause.SalvageReason, true)
 }

@@ -11,10 +11,11 @@ import (
 var (
 	errPausedByOperator = errors.New("its integration is paused; resume it with signalbox integrations resume")
 	errRestoredBacklog  = errors.New("its backlog was restored from a backup and may already have been delivered; decide with signalbox todo")
+	errRestoredSource   = errors.New("its position was restored from a backup, so it would process input again; decide with signalbox todo")
 )
 
 // applyControl keeps a new runner from calling its service if an operator has paused the channel, or must decide on
-// its restored backlog. Unlike the cluster's pause, this lets a listener or poller continue to store messages.
+// its restored backlog or position. Unlike the cluster's pause, this lets a listener or poller continue to store messages.
 func (cr *channelRunner) applyControl(control odb.ChannelControl) {
 	switch {
 	case cr.pausedBy != nil:
@@ -23,6 +24,8 @@ func (cr *channelRunner) applyControl(control odb.ChannelControl) {
 		cr.pausedBy, cr.cause = errPausedByOperator, base.NewCause(base.CauseOperator, "by", control.By)
 	case control.Restored.Messages > 0 && cr.channel.S.Queued():
 		cr.pausedBy, cr.cause = errRestoredBacklog, base.NewCause(base.CauseRestoredBacklog)
+	case control.Restored.Source:
+		cr.pausedBy, cr.cause = errRestoredSource, base.NewCause(base.CauseRestoredSource)
 	default:
 		return
 	}

@@ -33,6 +33,8 @@ type Config struct {
 	// LastWrite returns when an integration read the latest input that may have overwritten data. found is false for
 	// any other package, and logged if a resend is not known to compare keys. It can be nil.
 	LastWrite func(ctx context.Context, integration string) (last time.Time, found, logged bool, err error)
+	// RestoredAt returns when the ODB last returned to an earlier state, or the zero time. It can be nil.
+	RestoredAt func(context.Context) (time.Time, error)
 }
 
 // Manager acts on the failed messages of the whole cluster. It is safe for concurrent use.

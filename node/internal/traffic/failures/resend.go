@@ -171,7 +171,11 @@ func (f *Manager) wasRetried(ctx context.Context, m api.Message) bool {
 
 // checkRepeats returns what a resend of m may do a second time, and marks out accordingly. After an error,
 // m must not be resent.
-func (f *Manager) checkRepeats(ctx context.Context, m api.Message, req actionRequest, out *api.Resent) (warnings []string, _ error) {
+func (f *Manager) checkRepeats(ctx context.Context, m api.Message, req actionRequest, out *api.Resent) ([]string, error) {
+	warnings, err := f.checkRestored(ctx, m, req, out)
+	if err != nil {
+		return nil, err
+	}
 	if req.Correction == nil && f.cfg.CheckOriginal != nil {
 		warning, err := f.cfg.CheckOriginal(ctx, m)
 		if err != nil {

@@ -45,6 +45,8 @@ export interface OpenEntry {
   state: unknown;
   /** The run that stored it has not succeeded, so its query's transaction was rolled back. */
   uncommitted?: boolean;
+  /** It predates a restore, so it may have had resends that are not known. */
+  restored?: boolean;
   /** The progress of its resends. Marks are by scope. */
   targets?: Identity[];
   marks?: { [scope: string]: string[] };

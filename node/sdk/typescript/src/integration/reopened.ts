@@ -8,7 +8,7 @@ import type { Item } from "./item";
 import type { OpenEntry } from "./ledger";
 import { ledger } from "./node";
 import { mayMark } from "./order";
-import { isWrittenAfter } from "./outdated";
+import { isWrittenAfter, overwrites } from "./outdated";
 import { type Outlet, resultIDsOf } from "./outlet";
 import { partScope, type Progress, recordScope, resultScope } from "./progress";
 import { digestOf, type ResendState } from "./resend";
@@ -145,6 +145,7 @@ export class Reopened {
   /** Returns undefined if only the operator can decide what the targets receive. */
   private open(item: Item, stored: OpenEntry[], outlets: Outlet[]): Entry | "superseded" | undefined {
     if (stored.some(({ state }) => (state as ResendState).leftovers ?? (state as ResendState).unconfirmed)) return undefined;
+    if (stored.some(({ restored }) => restored) && this.mustNotRepeat()) return undefined;
     const input = digestOf(this.run.records, item.source);
     let identities: Identity[][];
     try {
@@ -164,6 +165,11 @@ export class Reopened {
       for (const [i, one] of stored.entries()) this.skipReceived(entry, outlet, one, identities[i]![outlet.index]!);
     }
     return entry;
+  }
+
+  /** Reports whether a second delivery of a record is an effect that an ordinary run does not have. */
+  private mustNotRepeat(): boolean {
+    return this.deliversOnce && this.integration.targets.some((target) => !overwrites({ ...this.integration, steps: [], targets: [target] }));
   }
 
   /** Reports whether the targets that have accepted a record may have received other values for its key since. */

@@ -1,0 +1,38 @@
+package failures
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/todo"
+)
+
+// restoredWarning is returned by a dry run for a message that a resend holds back until the operator sends it anyway.
+const restoredWarning = "it predates the restore, and may have been delivered after the backup"
+
+var errRestored = errors.New(restoredWarning + "; check the receiver, then discard it or send it anyway")
+
+// checkRestored holds back an unresolved message whose later resends and progress a restore may have lost, and marks
+// out accordingly. Any service can have an effect that must not repeat.
+func (f *Manager) checkRestored(ctx context.Context, m api.Message, req actionRequest, out *api.Resent) (warnings []string, _ error) {
+	if f.cfg.RestoredAt == nil || out.Resolved {
+		return nil, nil
+	}
+	restoredAt, err := f.cfg.RestoredAt(ctx)
+	if err != nil && m.DeadLetter != "" { // other messages can be resent while the ODB is unavailable
+		return nil, fmt.Errorf("cannot check whether it predates a restore; try again when the ODB is available: %w", err)
+	}
+	if !m.At.Before(restoredAt) && m.Code != todo.CodeRestored {
+		return nil, nil
+	}
+	out.Restored, out.Held = true, req.SkipOutdated
+	switch {
+	case req.DryRun:
+		return []string{restoredWarning}, nil
+	case out.Held:
+		return nil, errRestored
+	}
+	return nil, nil
+}
