@@ -61,16 +61,17 @@ func parseTodo(text string) (items []todoItem) {
 		}
 		item := todoItem{text: paragraph}
 		var commands []string
+		sendsAnyway := item.isRestoredInsert()
 		for line := range strings.SplitSeq(paragraph+"\n", "\n") {
 			command, isCommand := strings.CutPrefix(line, "    ")
 			switch {
-			case isCommand && !placeholder.MatchString(command) && !strings.Contains(command, "--overwrite-newer"):
+			case isCommand && !placeholder.MatchString(command) && (sendsAnyway || !strings.Contains(command, "--overwrite-newer")):
 				commands = append(commands, command)
 			case !isCommand && commands != nil:
 				item.choices, commands = append(item.choices, commands), nil
 			}
 		}
-		if item.resumes() { // the partners recognize a repeated insert, but cannot replace a discarded one
+		if item.resumes() || sendsAnyway { // the partners recognize a repeated insert, but cannot replace a discarded one
 			item.choices = slices.DeleteFunc(item.choices, func(c []string) bool { return strings.Contains(c[0], " discard ") })
 		}
 		items = append(items, item)
@@ -79,6 +80,12 @@ func parseTodo(text string) (items []todoItem) {
 }
 
 func (item todoItem) resumes() bool { return strings.HasPrefix(item.text, "resume ") }
+
+// isRestoredInsert reports whether an item asks about failed orders from before the restore.
+func (item todoItem) isRestoredInsert() bool {
+	heading, _, _ := strings.Cut(item.text, ":")
+	return strings.Contains(heading, feedNames[orderFeed]) && strings.Contains(item.text, "may have been delivered after the backup")
+}
 
 // identity is the same in the next list unless the item has changed.
 func (item todoItem) identity() string {

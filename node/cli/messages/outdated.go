@@ -18,7 +18,7 @@ const overwriteFlag = "--overwrite-newer"
 type outdatedFlags struct{ overwrite, skip bool }
 
 func (f *outdatedFlags) register(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&f.overwrite, "overwrite-newer", false, "also send the records of an integration whose key later input has written")
+	cmd.Flags().BoolVar(&f.overwrite, "overwrite-newer", false, "also send the records of an integration whose key later input has written, and messages from before a restore")
 	cmd.Flags().BoolVar(&f.skip, "skip-outdated", false, "hold back outdated records; this is the default")
 }
 

@@ -15,7 +15,7 @@ const keyerOf = ({ writer }: Target): ((result: Data) => unknown) | undefined =>
   return writer.kind === "request" ? writer.resource?.keyOf : undefined;
 };
 
-const hasKey = (target: Target): boolean => keyerOf(target) !== undefined;
+export const hasKey = (target: Target): boolean => keyerOf(target) !== undefined;
 
 /** Reports whether a record can overwrite an earlier one. */
 export const overwrites = (integration: Integration): boolean => integration.targets.some(hasKey) || remembers(integration);

@@ -8,7 +8,7 @@ import type { Item } from "./item";
 import type { OpenEntry } from "./ledger";
 import { ledger } from "./node";
 import { mayMark } from "./order";
-import { isWrittenAfter, overwrites } from "./outdated";
+import { hasKey, isWrittenAfter } from "./outdated";
 import { type Outlet, resultIDsOf } from "./outlet";
 import { partScope, type Progress, recordScope, resultScope } from "./progress";
 import { digestOf, type ResendState } from "./resend";
@@ -169,7 +169,7 @@ export class Reopened {
 
   /** Reports whether a second delivery of a record is an effect that an ordinary run does not have. */
   private mustNotRepeat(): boolean {
-    return this.deliversOnce && this.integration.targets.some((target) => !overwrites({ ...this.integration, steps: [], targets: [target] }));
+    return this.deliversOnce && !this.integration.targets.every(hasKey);
   }
 
   /** Reports whether the targets that have accepted a record may have received other values for its key since. */
