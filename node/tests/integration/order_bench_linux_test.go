@@ -72,7 +72,8 @@ func (c *priceCluster) sendNext(sender *http.Client, address string) {
 		return
 	}
 	defer response.Body.Close()
-	if text, _ := io.ReadAll(response.Body); response.StatusCode != http.StatusOK {
+	text, _ := io.ReadAll(response.Body)
+	if response.StatusCode != http.StatusOK {
 		c.t.Errorf("%s responded with %d: %s", c.name, response.StatusCode, text)
 	}
 }
