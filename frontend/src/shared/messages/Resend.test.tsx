@@ -78,3 +78,14 @@ it('resends on a cluster whose release cannot hold records back', async () => {
   await startResend((body) => (body.skip_outdated ? rejection() : results(body, () => ({ outcome: 'done' }))))
   await shows('2 of 2 messages done.')
 })
+
+it('sends messages from before a restore anyway', async () => {
+  const held = { held: true, restored: true }
+  await startResend((body) => {
+    const result = body.overwrite_newer ? { outcome: 'done' } : { outcome: body.dry_run ? 'waiting' : 'skipped', ...held }
+    return Response.json({ items: body.ids?.map((id) => ({ id, ...result })), coverage: { nodes: 1, of: 1, missing: [] } })
+  })
+  await shows('2 messages were held back')
+  await click('Send anyway')
+  await shows('2 of 2 messages done.')
+})

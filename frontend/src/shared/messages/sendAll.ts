@@ -43,8 +43,9 @@ export async function sendAll(send: Send, of: Resend, tell: (sent: Sent) => void
   }
 }
 
-/** How many there are, and how many of each outcome. One that was held back has none. */
+/** How many there are, and how many of each outcome. One that was held back has none, but one that a dry run expects to be held back still waits. */
 export function countsOf(items: readonly Resent[]) {
-  const of = (outcome: string) => items.filter((one) => one.outcome === outcome && !one.held).length
+  const counted = items.filter((one) => !one.held || one.outcome === 'waiting')
+  const of = (outcome: string) => counted.filter((one) => one.outcome === outcome).length
   return { all: items.length, done: of('done'), failed: of('failed'), refused: of('refused'), skipped: of('skipped'), waiting: of('waiting') }
 }
