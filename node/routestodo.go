@@ -1,12 +1,29 @@
 package node
 
 import (
+	"context"
+
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/internal/integration/redelivery"
 	"signalbox.internal/node/internal/ops/todo"
 	"signalbox.internal/node/internal/ops/todo/todoadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/odb"
 )
+
+func (n *Node) redelivery() redelivery.Manager {
+	return redelivery.Manager{
+		Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() },
+		Integrations: func(ctx context.Context) ([]*inventory.Integration, error) {
+			return n.integrations.List(ctx, n.rec.Snapshot(), n.deployer)
+		},
+		RestoredAt: n.workflows.RestoredAt,
+		Files:      n.outgoing.Files,
+		Ledger:     n.ledger,
+		Replayer:   n.failures,
+	}
+}
 
 func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers) todoadmin.Handlers {
 	return todoadmin.Handlers{Sources: todo.Sources{
@@ -29,7 +46,7 @@ func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers)
 		EachLetter:      n.letters.Each,
 		ChangedInputs:   n.ledger.Changes,
 		Removals:        n.ledger.Removals,
-		UnconfirmedKeys: n.ledger.Memory().Unconfirmed,
+		UnconfirmedKeys: n.redelivery().Questions,
 		ClusterPause:    n.clusterPause().Summary,
 		JobStates:       n.store.JobStates,
 		JobRuns:         n.store.ListRuns,

@@ -113,6 +113,7 @@ func (n *Node) integrationHandlers(env *endpoint.Env, jobs *jobadmin.Handlers) i
 		Ledger:      n.ledger,
 		Removals:    n.ledger,
 		Failures:    n.failures,
+		Redelivery:  n.redelivery(),
 		Messages:    n.messages,
 		Trials:      n.trials(),
 		Controls:    n.pauses(),

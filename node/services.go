@@ -131,6 +131,9 @@ func (n *Node) openStores() {
 		Targets: func(ctx context.Context, hash string) ([]memory.Target, error) {
 			return n.integrations.Targets(ctx, n.deployer, hash)
 		},
+		Overwritten: func(ctx context.Context, hash string) ([]string, error) {
+			return n.integrations.Overwritten(ctx, n.deployer, hash)
+		},
 		RestoredAt: func(ctx context.Context) (time.Time, error) { return n.workflows.RestoredAt(ctx) },
 
 		Node:        n.cfg.Name,

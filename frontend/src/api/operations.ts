@@ -429,7 +429,7 @@ export const decideRestored = /* @__PURE__ */ operation<{
   body: RestoreDecision
 }, RestoreDecided>('POST', '/restored')
 
-/** Decide whether an integration delivers the unchanged records of its unconfirmed keys again. */
+/** Decide whether an integration delivers its affected inputs, or the unchanged records of its unconfirmed keys, again. */
 export const decideUnconfirmedKeys = /* @__PURE__ */ operation<{
   name: string
   body: IntegrationKeysDecision

@@ -6499,23 +6499,46 @@ export interface IntegrationRows {
   more?: boolean;
 }
 
-/** UnconfirmedKeys asks whether an integration delivers unchanged records again, because targets may have other values. */
+/** AffectedInputs are what the targets with a key need again. */
+export interface IntegrationAffectedInputs {
+  /** file, job or message */
+  source: string;
+  /** from the oldest affected input to the newest one; after a restore, without those since the backup */
+  items: IntegrationAffectedInput[];
+  /** at least this many further inputs are no longer listed */
+  omitted?: number;
+  /** the node cannot deliver them again, so only accept applies */
+  manual?: boolean;
+}
+
+/** AffectedInput is a file, a message or the run of a job. */
+export interface IntegrationAffectedInput {
+  file?: string;
+  cid?: string;
+  at: string;
+  /** another version has delivered it */
+  affected?: boolean;
+}
+
+/** UnconfirmedKeys asks whether an integration delivers records again, because targets may have other values. */
 export interface IntegrationUnconfirmedKeys {
   /** pass it to the decision, which then fails after another change or restore */
   id: string;
   /** the number of unconfirmed keys */
   keys: number;
-  /** changed: the targets now receive something else; restored: the keys are from an earlier state; resent: a resend has overwritten newer values */
+  /** changed: the targets now receive something else; restored: the keys are from an earlier state; resent: a resend has overwritten newer values; undone: the version that delivered the inputs was undone */
   reason: string;
   since?: string;
-  /** those that get no unchanged record without a decision */
+  /** those that get no unchanged record without a decision; with inputs, those that have a key */
   targets: string[];
+  /** if present, the question is about these instead of remembered keys */
+  inputs?: IntegrationAffectedInputs;
 }
 
 /** KeysDecision answers [UnconfirmedKeys]. */
 export interface IntegrationKeysDecision {
   id: string;
-  /** redeliver: all targets get the next record of each key; accept: unchanged records are still skipped */
+  /** redeliver: all targets get the next record of each key; accept: unchanged records are still skipped. For inputs, redeliver starts their runs, and accept dismisses the question */
   action: string;
 }
 
@@ -6523,6 +6546,10 @@ export interface IntegrationKeysDecision {
 export interface IntegrationDecidedKeys {
   /** the number of keys that were unconfirmed */
   keys: number;
+  /** only for a question about inputs: done, running or dismissed */
+  outcome?: string;
+  /** the number of inputs that were delivered again */
+  inputs?: number;
 }
 
 /** PositionReset says why a SQL channel has stopped: its table has new rows behind the saved position. */
@@ -6963,7 +6990,7 @@ export interface TodoGap {
 export interface TodoItem {
   /** the same in every list that has the item */
   id: string;
-  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, backlog, request_ids, removal, not_removed, unconfirmed_keys, setting, paused or join_request; later releases add others */
+  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, backlog, request_ids, removal, not_removed, unconfirmed_keys, affected_inputs, setting, paused or join_request; later releases add others */
   kind: string;
   /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
   subject: string;
@@ -7024,7 +7051,7 @@ export interface TodoItem {
   removal?: IntegrationRemoval;
   /** only for not_removed */
   withheld?: IntegrationWithheldRemoval;
-  /** only for unconfirmed_keys */
+  /** only for unconfirmed_keys and affected_inputs */
   unconfirmed?: IntegrationUnconfirmedKeys;
 }
 

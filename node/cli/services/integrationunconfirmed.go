@@ -13,21 +13,25 @@ import (
 )
 
 const unconfirmedKeysHelp = `After a restore, or a change of what its targets receive, the keys that an
-integration remembers are unconfirmed. "signalbox todo" shows the ID.
+integration has delivered are unconfirmed. "signalbox todo" shows the ID, first of
+the affected inputs, and then of the keys that the step changed remembers.
 
 `
 
 func newIntegrationRedeliver(a *app) *cobra.Command {
 	cmd := a.decideUnconfirmedKeys(integrations.KeysRedeliver, "the next input delivers the records of %s of integration %s again")
-	cmd.Short = "Deliver the records of unconfirmed keys again"
-	cmd.Long = unconfirmedKeysHelp + `All targets get the next record of each of these keys, even if it is unchanged.
-That includes mails and requests. The command does not start a run.`
+	cmd.Short = "Deliver affected inputs, or the records of unconfirmed keys, again"
+	cmd.Long = unconfirmedKeysHelp + `Affected files and messages are delivered again at once, only to tables with a
+key, PUT and PATCH, and never over newer values. A job is started.
+
+For remembered keys, all targets get the next record of each, even if it is
+unchanged. That includes mails and requests, and starts no run.`
 	return cmd
 }
 
 func newIntegrationAccept(a *app) *cobra.Command {
 	cmd := a.decideUnconfirmedKeys(integrations.KeysAccept, "accepted %s of integration %s")
-	cmd.Short = "Accept unconfirmed keys without delivering their records again"
+	cmd.Short = "Accept affected inputs or unconfirmed keys without delivering them again"
 	cmd.Long = unconfirmedKeysHelp + `The targets that the item names retain what they have until a record changes.`
 	return cmd
 }
@@ -44,7 +48,18 @@ func (a *app) decideUnconfirmedKeys(action, done string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.Show(out, func(o *screen.Screen) { o.Line(done, screen.Plural(out.Keys, "key"), screen.Clean(in.Name)) })
+			return a.Show(out, func(o *screen.Screen) {
+				switch name := screen.Clean(in.Name); out.Outcome {
+				case integrations.RunDone:
+					o.Line("delivered %s of integration %s again", screen.Plural(out.Inputs, "input"), name)
+				case integrations.RunRunning:
+					o.Line("integration %s is running; the item ends when it has finished", name)
+				case integrations.InputsDismissed:
+					o.Line("dismissed the affected inputs of integration %s", name)
+				default:
+					o.Line(done, screen.Plural(out.Keys, "key"), name)
+				}
+			})
 		}),
 	}
 }

@@ -56,8 +56,8 @@ func (c *caseSite) checkTodo(run caseRun) {
 		return slices.Sorted(slices.Values(all))
 	}
 	if run.Todo == nil {
-		// These follow from the rejections and failures that the case states.
-		implied := []string{todo.KindRejectedRecords, todo.KindFailedMessages, todo.KindChangedInput}
+		// These follow from the rejections, failures and deployments that the case states.
+		implied := []string{todo.KindRejectedRecords, todo.KindFailedMessages, todo.KindChangedInput, todo.KindAffectedInputs}
 		if run.Removal != nil {
 			implied = append(implied, todo.KindRemoval)
 		}

@@ -255,18 +255,26 @@ func TestUnfinishedRunCountsItsMails(t *testing.T) {
 // restoredCopy starts a node from a backup of s.
 func (s *site) restoredCopy(cfg recovery.RestoreConfig) (*site, recovery.Restored) {
 	s.t.Helper()
+	return s.backUp()(cfg)
+}
+
+// backUp returns a function that starts a node from a backup of the present state.
+func (s *site) backUp() func(recovery.RestoreConfig) (*site, recovery.Restored) {
+	s.t.Helper()
 	const passphrase = "a long passphrase"
 	var backup bytes.Buffer
 	_, err := s.API.Backup(s.t.Context(), passphrase, &backup)
 	s.must(err)
-	cfg.File, cfg.Passphrase, cfg.Dir = filepath.Join(s.t.TempDir(), "backup.sbx"), passphrase, filepath.Join(testkit.DataDir(s.t), "node")
-	s.must(os.WriteFile(cfg.File, backup.Bytes(), 0o600))
-	values := map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"}
-	maps.Copy(values, cfg.Values)
-	cfg.Values = values
-	done, err := recovery.Restore(s.t.Context(), cfg)
-	s.must(err)
-	return siteOf(s.t, nodetest.Start(s.t, nodetest.Options{Dir: cfg.Dir})), done
+	return func(cfg recovery.RestoreConfig) (*site, recovery.Restored) {
+		cfg.File, cfg.Passphrase, cfg.Dir = filepath.Join(s.t.TempDir(), "backup.sbx"), passphrase, filepath.Join(testkit.DataDir(s.t), "node")
+		s.must(os.WriteFile(cfg.File, backup.Bytes(), 0o600))
+		values := map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"}
+		maps.Copy(values, cfg.Values)
+		cfg.Values = values
+		done, err := recovery.Restore(s.t.Context(), cfg)
+		s.must(err)
+		return siteOf(s.t, nodetest.Start(s.t, nodetest.Options{Dir: cfg.Dir})), done
+	}
 }
 
 func TestSignInOnAnotherCluster(t *testing.T) {

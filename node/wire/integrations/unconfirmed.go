@@ -15,13 +15,45 @@ const (
 	UnconfirmedResent   = "resent"
 )
 
-// UnconfirmedKeys asks whether an integration delivers unchanged records again, because targets may have other values.
+// The values of [UnconfirmedKeys.Reason] if it has Inputs.
+const (
+	AffectedUndone   = "undone"
+	AffectedChanged  = UnconfirmedChanged
+	AffectedRestored = UnconfirmedRestored
+)
+
+// The values of [AffectedInputs.Source].
+const (
+	SourceFile    = "file"
+	SourceJob     = "job"
+	SourceMessage = "message"
+)
+
+// AffectedInputs are what the targets with a key need again.
+type AffectedInputs struct {
+	Source  string          `json:"source" jsonschema:"file, job or message"`
+	Items   []AffectedInput `json:"items" jsonschema:"from the oldest affected input to the newest one; after a restore, without those since the backup"`
+	Omitted int             `json:"omitted,omitempty" jsonschema:"at least this many further inputs are no longer listed"`
+	Manual  bool            `json:"manual,omitempty" jsonschema:"the node cannot deliver them again, so only accept applies"`
+}
+
+// AffectedInput is a file, a message or the run of a job.
+type AffectedInput struct {
+	File     string    `json:"file,omitempty"`
+	CID      string    `json:"cid,omitempty"`
+	At       time.Time `json:"at"`
+	Affected bool      `json:"affected,omitempty" jsonschema:"another version has delivered it"`
+}
+
+// UnconfirmedKeys asks whether an integration delivers records again, because targets may have other values.
 type UnconfirmedKeys struct {
 	ID      string    `json:"id" jsonschema:"pass it to the decision, which then fails after another change or restore"`
 	Keys    int       `json:"keys" jsonschema:"the number of unconfirmed keys"`
-	Reason  string    `json:"reason" jsonschema:"changed: the targets now receive something else; restored: the keys are from an earlier state; resent: a resend has overwritten newer values"`
+	Reason  string    `json:"reason" jsonschema:"changed: the targets now receive something else; restored: the keys are from an earlier state; resent: a resend has overwritten newer values; undone: the version that delivered the inputs was undone"`
 	Since   time.Time `json:"since,omitzero"`
-	Targets []string  `json:"targets" jsonschema:"those that get no unchanged record without a decision"`
+	Targets []string  `json:"targets" jsonschema:"those that get no unchanged record without a decision; with inputs, those that have a key"`
+
+	Inputs *AffectedInputs `json:"inputs,omitempty" jsonschema:"if present, the question is about these instead of remembered keys"`
 }
 
 // The values of [KeysDecision.Action].
@@ -33,12 +65,18 @@ const (
 // KeysDecision answers [UnconfirmedKeys].
 type KeysDecision struct {
 	ID     string `json:"id"`
-	Action string `json:"action" jsonschema:"redeliver: all targets get the next record of each key; accept: unchanged records are still skipped"`
+	Action string `json:"action" jsonschema:"redeliver: all targets get the next record of each key; accept: unchanged records are still skipped. For inputs, redeliver starts their runs, and accept dismisses the question"`
 }
+
+// InputsDismissed is a value of [DecidedKeys.Outcome].
+const InputsDismissed = "dismissed"
 
 // DecidedKeys is the result of a [KeysDecision].
 type DecidedKeys struct {
 	Keys int `json:"keys" jsonschema:"the number of keys that were unconfirmed"`
+
+	Outcome string `json:"outcome,omitempty" jsonschema:"only for a question about inputs: done, running or dismissed"`
+	Inputs  int    `json:"inputs,omitempty" jsonschema:"the number of inputs that were delivered again"`
 }
 
 // DecideUnconfirmedKeys is POST /integrations/{name}/unconfirmed-keys.
@@ -48,5 +86,5 @@ var DecideUnconfirmedKeys = wire.Op[wire.NameAndBody[KeysDecision], DecidedKeys]
 	Path:    "/integrations/{name}/unconfirmed-keys",
 	Role:    odb.Operator,
 	Effect:  wire.Destructive,
-	Summary: "Decide whether an integration delivers the unchanged records of its unconfirmed keys again.",
+	Summary: "Decide whether an integration delivers its affected inputs, or the unchanged records of its unconfirmed keys, again.",
 }

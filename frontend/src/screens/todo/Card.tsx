@@ -11,6 +11,7 @@ import { helpOf, rolloutTitle, titleOf, waitingTargets } from '../../shared/todo
 import type { Task } from '../../shared/todo/task'
 import { ClusterTile } from '../../shared/ui/ClusterTile'
 import { roleName, t } from '../../text'
+import { AffectedInputs } from './AffectedInputs'
 import { OrphanedBacklog, RestoredChannel } from './Backlogs'
 import { JobRuns } from './JobRuns'
 import { ChangedInput, FailedMessages, Outcomes, Records } from './Messages'
@@ -29,7 +30,7 @@ const bodies: Readonly<Record<string, ComponentType<ItemProps>>> = {
   parked_run: ParkedRuns, failed_runs: FailedRuns, rejected_records: Records,
   changed_input: ChangedInput, failed_messages: FailedMessages, removal: Removal, paused: Paused, join_request: JoinRequest,
   backlog: OrphanedBacklog, request_ids: RestoredChannel,
-  setting: Setting, not_removed: Withheld, unconfirmed_keys: UnconfirmedKeys,
+  setting: Setting, not_removed: Withheld, unconfirmed_keys: UnconfirmedKeys, affected_inputs: AffectedInputs,
 }
 
 interface CardProps {

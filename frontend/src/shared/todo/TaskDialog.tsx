@@ -9,6 +9,7 @@ import { DecideJoin } from '../nodes/DecideJoin'
 import { Decide } from '../outcomes/Decide'
 import { CorrectListedRecord } from '../records/CorrectListedRecord'
 import { ListedRunsDialog } from '../workflows/ListedRunsDialog'
+import { DecideInputs } from './DecideInputs'
 import { DecideJobRun } from './DecideJobRun'
 import { DecideKeys } from './DecideKeys'
 import { DecidePosition } from './DecidePosition'
@@ -27,6 +28,7 @@ export function TaskDialog({ task, onClose }: { task: Task; onClose: () => void 
   if (task.type === 'correct') return <CorrectDialog stay {...task} onClose={onClose} />
   if (task.type === 'join') return <DecideJoin {...task} onClose={onClose} />
   if (task.type === 'removal') return <DecideRemoval {...task} onClose={onClose} />
+  if (task.type === 'unconfirmedKeys' && task.unconfirmed.inputs) return <DecideInputs {...task} onClose={onClose} />
   if (task.type === 'unconfirmedKeys') return <DecideKeys {...task} onClose={onClose} />
   if (task.type === 'jobRun') return <DecideJobRun {...task} onClose={onClose} />
   if (task.type === 'position') return <DecidePosition {...task} onClose={onClose} />

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/internal/integration/redelivery"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/runtime/ledger"
@@ -35,16 +36,17 @@ type Messages interface {
 
 // Handlers has what the operations need.
 type Handlers struct {
-	Env       *endpoint.Env
-	Changes   *changeset.Writer
-	Inventory *inventory.Cache
-	Jobs      *jobadmin.Handlers
-	Ledger    Ledger
-	Messages  Messages
-	Removals  Removals
-	Failures  Failures
-	Trials    editor.Trials
-	Controls  pause.Store // stores the pauses of channels
+	Env        *endpoint.Env
+	Changes    *changeset.Writer
+	Inventory  *inventory.Cache
+	Jobs       *jobadmin.Handlers
+	Ledger     Ledger
+	Messages   Messages
+	Removals   Removals
+	Failures   Failures
+	Redelivery redelivery.Manager
+	Trials     editor.Trials
+	Controls   pause.Store // stores the pauses of channels
 
 	Consumers   func(ctx context.Context) api.Consumers              // the state of the channels that consume messages
 	Connections func(ctx context.Context, all bool) []api.Connection // the health of outgoing connections

@@ -36,6 +36,8 @@ type Package struct {
 	Outdated bool  // the mapper generated it, so it has no integration.yaml and counts no records
 	Edited   bool  // generated code was changed manually
 
+	Keyed fingerprint.Keyed // empty if edited code runs
+
 	runsEditedCode  bool
 	predatesRelease bool   // an earlier release has generated its code
 	rejection       string // why its integration.yaml cannot run
@@ -108,6 +110,15 @@ func (c *Cache) Targets(ctx context.Context, sources Sources, hash string) ([]me
 	return p.targets, nil
 }
 
+// Overwritten returns the digests of [Package.Keyed] for a version of a package.
+func (c *Cache) Overwritten(ctx context.Context, sources Sources, hash string) ([]string, error) {
+	p, err := c.read(ctx, hash, sources)
+	if p == nil {
+		return nil, err
+	}
+	return p.Keyed.Digests, nil
+}
+
 func addTriggers(snap *odb.Snapshot, byService map[string]*Integration) {
 	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
 		switch in := byService[d.S.Service]; {
@@ -156,6 +167,8 @@ func packageOf(files map[string][]byte) *Package {
 		p.targets = fingerprint.Targets(p.Model)
 		if p.runsEditedCode {
 			p.targets = fingerprint.Edited(p.Model, files)
+		} else {
+			p.Keyed = fingerprint.KeyedTargets(p.Model)
 		}
 		p.predatesRelease = files[generate.IntegrationFile] != nil && !deploy.Source{Files: files}.IsOfThisRelease()
 		if errs := effective.Code(files).Errors; len(errs) > 0 {

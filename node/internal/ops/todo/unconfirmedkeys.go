@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// addUnconfirmedKeys adds one item for each integration that skips records which its targets may not have.
+// addUnconfirmedKeys adds one item for each integration whose targets may have other values than its input would give them.
 func (l *listing) addUnconfirmedKeys(ctx context.Context) error {
 	questions, err := l.UnconfirmedKeys(ctx)
 	for name, question := range questions {
@@ -15,7 +15,7 @@ func (l *listing) addUnconfirmedKeys(ctx context.Context) error {
 		if !deployed {
 			continue
 		}
-		l.add(todowire.TodoItem{
+		item := todowire.TodoItem{
 			Kind:        todowire.KindUnconfirmedKeys,
 			Subject:     spec.Package,
 			Count:       int64(question.Keys),
@@ -24,7 +24,11 @@ func (l *listing) addUnconfirmedKeys(ctx context.Context) error {
 			Role:        odb.Operator,
 			Service:     name,
 			Unconfirmed: &question,
-		}, "")
+		}
+		if inputs := question.Inputs; inputs != nil {
+			item.Kind, item.Reason, item.Count = todowire.KindAffectedInputs, question.Reason, int64(max(len(inputs.Items), 1))
+		}
+		l.add(item, "")
 	}
 	return err
 }

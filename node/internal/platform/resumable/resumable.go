@@ -42,6 +42,8 @@ type Resend struct {
 	Failed       time.Time // when the earlier attempt started
 	SkipOutdated bool      // hold back the records whose key later input has written
 
+	Replay *Replay // can be nil
+
 	// BeforeSend is called before each mail or HL7 message whose outcome is recorded. An error prevents it. It can be nil.
 	BeforeSend func(context.Context) error
 
@@ -49,6 +51,12 @@ type Resend struct {
 	Uncertain atomic.Bool  // some only count as outdated because the later keys are not known
 
 	Unconfirmed atomic.Bool // a mail or HL7 message has an unknown outcome
+}
+
+// Replay makes an integration deliver a completed input only to its targets with a key, and skip the keys of later input.
+type Replay struct {
+	Age     int64     `json:"age"`     // of the input, in microseconds
+	Through time.Time `json:"through"` // the later inputs that started until then have been replayed
 }
 
 type contextKey struct{ root *service.Call }

@@ -42,6 +42,8 @@ type activity struct {
 
 	Unlisted time.Time `json:"unlisted,omitzero"` // the last update of a run that Runs no longer has
 	Deleted  deletion  `json:"deleted,omitzero"`  // of an earlier integration with this name
+
+	Deliveries Deliveries `json:"deliveries,omitzero"`
 }
 
 type listedRun struct {
@@ -56,6 +58,9 @@ type update struct {
 	listedRun
 	counted integrations.Counts // what earlier updates have reported
 	version string              // of the service
+
+	input    *DeliveredInput // can be nil
+	isReplay bool
 }
 
 // updates is what this node has yet to add to an activity.
@@ -82,6 +87,10 @@ func (p *updates) add(u update) {
 		if u.State == "" {
 			u.Run, u.version = earlier.Run, earlier.version
 		}
+		if u.input == nil && earlier.input != nil {
+			u.input, u.version = earlier.input, earlier.version
+		}
+		u.isReplay = u.isReplay || earlier.isReplay
 		u.Resent = sum(u.Resent, earlier.Resent, 1)
 		if earlier.State != "" {
 			u.counted = earlier.counted
@@ -96,6 +105,7 @@ func (p *updates) add(u update) {
 }
 
 func (s *activity) applyAll(p *updates) {
+	s.addInputs(p)
 	if !p.droppedAt.IsZero() { // the entries of dropped updates are outdated
 		s.trim(0)
 		s.Unlisted = instant.Latest(s.Unlisted, p.droppedAt)
@@ -162,7 +172,9 @@ func (l *Ledger) publish(a *attempt, state, failure string) {
 		ID: a.ID, State: state, CID: a.origin.CID, Node: l.cfg.Node, File: a.file, Started: a.Started.UTC(), Updated: l.cfg.Now().UTC(),
 		Counts: a.Counts, Error: failure, Invalid: a.invalid, Missing: a.missing, NotRemoved: a.notRemoved,
 	}
-	l.updatesOf(a.generation).add(update{listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version})
+	l.updatesOf(a.generation).add(update{
+		listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version, input: a.deliveredInput(state), isReplay: a.replay() != nil,
+	})
 	if a.Bulk && state != integrations.RunRunning {
 		l.flushSoon()
 	}
@@ -262,6 +274,9 @@ func (l *Ledger) merge(ctx context.Context, lock odb.Lease, g generation, p *upd
 	}
 	if s.Deleted.covers(g, l.cfg.Now()) {
 		return l.forgetLate(ctx, g, p, s.Runs)
+	}
+	if err := l.describeInputs(ctx, p); err != nil {
+		return err
 	}
 	before := s.Changed
 	s.applyAll(p)

@@ -55,6 +55,9 @@ type Config struct {
 	Targets    func(ctx context.Context, hash string) ([]memory.Target, error)
 	RestoredAt func(context.Context) (time.Time, error)
 
+	// Overwritten returns a digest of what each target with a key receives in a version of a package. It can be nil.
+	Overwritten func(ctx context.Context, hash string) ([]string, error)
+
 	// FailedFiles returns a function that reports whether a channel may still have a file among its failed ones.
 	FailedFiles func(context.Context) func(channelID, messageID string) bool
 	// Discard resolves the failed message with a correlation ID, and reports whether it has. It can be nil.

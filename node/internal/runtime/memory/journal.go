@@ -37,6 +37,7 @@ type head struct {
 	Keys  int    `json:"keys"`
 
 	Undecided int `json:"undecided,omitempty"` // the keys with that flag
+	Due       int `json:"due,omitempty"`       // likewise
 }
 
 // segment describes a stored entry, which has the key of its predecessor and then operations.
@@ -177,7 +178,7 @@ func (j *journal) write(ctx context.Context, w *writer, entries ...odb.CursorEnt
 	defer cancel()
 	value, err := json.Marshal(head{
 		owner: w.owner, basis: j.basis, First: j.segments[0].key, Last: j.last(),
-		Keys: j.table.size(), Undecided: j.table.flags.count(undecided),
+		Keys: j.table.size(), Undecided: j.table.flags.count(undecided), Due: j.table.flags.count(due),
 	})
 	if err == nil {
 		err = j.cursor.Write(ctx, j.cursors, w.fence, append(entries, odb.CursorEntry{Key: headKey, Value: value})...)

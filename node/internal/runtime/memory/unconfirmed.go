@@ -74,6 +74,17 @@ func (s *Store) Unconfirmed(ctx context.Context) (map[string]integrations.Unconf
 	})
 }
 
+// HasDeliveredAll reports whether the targets that overwrite have received every remembered key since the last change or
+// restore.
+func (s *Store) HasDeliveredAll(ctx context.Context, service odb.Definition) (bool, error) {
+	h, err := s.readHead(ctx, service.ID)
+	if err != nil {
+		return false, err
+	}
+	d, err := s.deployed(ctx, service)
+	return err == nil && h.Keys > 0 && h.Due == 0 && d.flags()&due != 0 && h.describes(d), err
+}
+
 // update calls change between two runs, with a loaded journal whose basis is d.
 func (s *Store) update(ctx context.Context, service odb.Definition, d deployment, change func(*journal, *operations)) error {
 	return s.exclusively(ctx, service, func(j *journal, w *writer) error {

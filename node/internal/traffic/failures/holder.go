@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 )
 
@@ -36,6 +37,7 @@ type actionRequest struct {
 	SkipOutdated bool   `json:"skip_outdated,omitempty"` // set unless the operator overwrites newer values
 
 	Correction *correctionRequest `json:"correction,omitempty"` // only for correctPath
+	Replay     *resumable.Replay  `json:"replay,omitempty"`
 }
 
 // resendResponse is the result of a resend request.

@@ -109,7 +109,7 @@ func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req act
 		return err
 	}
 	r.warnings = append(r.warnings, f.laterMessageWarnings(ctx, t.Message, req, out)...)
-	r.skipOutdated = req.SkipOutdated
+	r.skipOutdated, r.replay = req.SkipOutdated, req.Replay
 	r.correction, out.Warning = correction, strings.Join(r.warnings, "; ")
 	if req.DryRun {
 		out.Outcome = outcomeWaiting

@@ -34,6 +34,8 @@ export interface ResendState {
   group?: string | undefined;
   collision?: string | undefined;
   lookups?: LookupResults | undefined;
+  /** A replay has rejected it, so the targets without a key already have it. */
+  replayed?: boolean | undefined;
 }
 
 /** One attempt to resend a record. */

@@ -1,0 +1,42 @@
+// Delivers the affected inputs of an integration again, or dismisses their item.
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import * as api from '../../api/operations'
+import { confirmed } from '../../api/role'
+import { type Key, t } from '../../text'
+import { Confirm } from '../ui/Confirm'
+import { CopyCommand } from '../ui/CopyCommand'
+import { notify } from '../ui/notice'
+import { Failed } from '../ui/states'
+import type { Task } from './task'
+
+type Props = Extract<Task, { type: 'unconfirmedKeys' }> & { onClose: () => void }
+
+function helpOf({ verb, unconfirmed: { inputs, reason } }: Props): Key {
+  if (verb === 'accept') return 'affected.accept.help'
+  if (inputs?.source === 'job') return 'affected.redeliver.job'
+  return reason === 'restored' ? 'affected.redeliver.restored' : 'affected.redeliver.help'
+}
+
+export function DecideInputs(props: Props): ReactNode {
+  const { cluster, integration, unconfirmed: { id, targets }, verb, onClose } = props
+  const queries = useQueryClient()
+  const decide = useMutation({
+    mutationFn: () => api.decideUnconfirmedKeys(cluster.id, { name: integration, body: { id, action: verb } }, { headers: confirmed(cluster) }),
+    onSuccess: ({ outcome, inputs = 0 }) => {
+      if (outcome === 'running') notify(t('affected.running'))
+      if (outcome === 'done') notify(inputs > 0 ? t('affected.done', { n: inputs }) : t('affected.none'))
+      onClose()
+    },
+    onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id] }),
+  })
+  return (
+    <Confirm
+      cluster={cluster} calm title={t(`affected.${verb}.title`, { name: integration })} action={t(verb === 'accept' ? 'affected.accept' : 'memory.redeliver')} busy={decide.isPending}
+      aside={<CopyCommand cluster={cluster} words={['integrations', verb, integration, id]} />} onConfirm={() => decide.mutate()} onClose={onClose}
+    >
+      <p>{t(helpOf(props), { targets: targets.join(', ') })}</p>
+      {decide.isError && <Failed error={decide.error} />}
+    </Confirm>
+  )
+}

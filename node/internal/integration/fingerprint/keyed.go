@@ -1,0 +1,36 @@
+package fingerprint
+
+import (
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/model"
+)
+
+// Keyed describes the targets of an integration that overwrite by key.
+type Keyed struct {
+	Names   []string
+	Digests []string // of the settings that decide what each receives; they are stored
+	Mirrors bool     // each input is complete
+	Alone   bool     // an input can reach them without any other effect
+}
+
+// KeyedTargets describes a model whose code was not edited.
+func KeyedTargets(m model.Model) (k Keyed) {
+	for i, t := range m.Targets {
+		if hasKey(t) {
+			k.Names, k.Digests = append(k.Names, t.Name), append(k.Digests, digest(settingsOf(m, -1, i)))
+			k.Mirrors = k.Mirrors || t.SQL != nil && t.SQL.Mode == "mirror"
+		}
+	}
+	k.Alone = canRepeatAlone(m, m.Steps) && !slices.ContainsFunc(m.Targets, func(t model.Target) bool { return t.Response != "" })
+	return k
+}
+
+// hasKey corresponds to resourceOf in the SDK.
+func hasKey(t model.Target) bool {
+	if t.HTTP == nil || !t.Overwrites() {
+		return t.Overwrites()
+	}
+	return strings.Contains(t.HTTP.Path, "{") || slices.ContainsFunc(t.Fields, func(f model.Field) bool { return strings.HasPrefix(f.To, "query.") })
+}

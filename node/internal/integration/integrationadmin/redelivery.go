@@ -1,0 +1,52 @@
+package integrationadmin
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/redelivery"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/integrations"
+)
+
+// redeliveryWait is how long a decision waits for the inputs, which continue afterwards.
+const redeliveryWait = 20 * time.Second
+
+func (h Handlers) decideInputs(c *endpoint.Call, name string, q *redelivery.Question, action string) (out integrations.DecidedKeys, err error) {
+	switch {
+	case action == integrations.KeysAccept:
+		out.Outcome, err = integrations.InputsDismissed, h.Redelivery.Dismiss(c.Context(), q)
+	case q.Inputs.Manual:
+		err = endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s cannot deliver this input again; have its sender deliver it, and dismiss the item", name)
+	case q.Inputs.Source == integrations.SourceJob:
+		out.Outcome = integrations.RunRunning
+		_, err = h.runIntegration(c, wire.Name{Name: name})
+		return out, err
+	default:
+		out, err = h.redeliver(c, q)
+	}
+	if err == nil {
+		c.Audit("affected inputs decided", "integration", name, "action", action, "inputs", out.Inputs)
+	}
+	return out, err
+}
+
+func (h Handlers) redeliver(c *endpoint.Call, q *redelivery.Question) (integrations.DecidedKeys, error) {
+	ctx, account := context.WithoutCancel(c.Context()), c.Caller.Account
+	inputs, finished := 0, make(chan error, 1)
+	go func() {
+		var err error
+		inputs, err = h.Redelivery.Deliver(ctx, q, account)
+		finished <- err
+	}()
+	select {
+	case err := <-finished:
+		return integrations.DecidedKeys{Outcome: integrations.RunDone, Inputs: inputs}, err
+	case <-time.After(redeliveryWait):
+	case <-c.Context().Done():
+	}
+	return integrations.DecidedKeys{Outcome: integrations.RunRunning}, nil
+}

@@ -1,0 +1,134 @@
+// Package redelivery finds the input that an integration has delivered with another mapping, or before a restore, and
+// delivers it again to the targets with a key. The ledger stores the inputs, and enforces their order.
+package redelivery
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/file"
+	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/odb"
+)
+
+// Replayer calls an integration with an input that it has completed; *failures.Manager implements it.
+type Replayer interface {
+	ReplayFile(ctx context.Context, channelID string, d *connector.Delivery, replay resumable.Replay) error
+	ReplayMessage(ctx context.Context, service, cid, account string, replay resumable.Replay) error
+}
+
+// Manager has no state. All fields are required.
+type Manager struct {
+	Snapshot     func() *odb.Snapshot
+	Integrations func(context.Context) ([]*inventory.Integration, error)
+	RestoredAt   func(context.Context) (time.Time, error)
+	Files        func(connection string) (system file.System, release func(), err error)
+	Ledger       *ledger.Ledger
+	Replayer     Replayer
+}
+
+// Question asks whether an integration delivers input again.
+type Question struct {
+	integrations.UnconfirmedKeys
+	integration *inventory.Integration
+	situation   situation
+	plan        plan
+}
+
+// Questions returns the open question of each integration, by the name of its service. One about inputs precedes one about
+// remembered keys. With an error, it returns those that it could read.
+func (m Manager) Questions(ctx context.Context) (map[string]integrations.UnconfirmedKeys, error) {
+	byService, keysErr := m.Ledger.Memory().Unconfirmed(ctx)
+	open, err := m.open(ctx)
+	for _, q := range open {
+		byService[q.integration.Services[0].Name] = q.UnconfirmedKeys
+	}
+	return byService, errors.Join(keysErr, err)
+}
+
+// Find returns an integration's question about inputs if it has an ID, and otherwise nil.
+func (m Manager) Find(ctx context.Context, integration, id string) (*Question, error) {
+	open, err := m.open(ctx)
+	if i := slices.IndexFunc(open, func(q Question) bool { return q.integration.Name == integration && q.ID == id }); i >= 0 {
+		return &open[i], nil
+	}
+	return nil, err
+}
+
+func (m Manager) open(ctx context.Context) (open []Question, failure error) {
+	if m.Snapshot().IsUnmigrated() { // the previous release lists no inputs
+		return nil, nil
+	}
+	all, failure := m.Integrations(ctx)
+	all = slices.DeleteFunc(all, func(in *inventory.Integration) bool { return len(in.Keyed.Digests) == 0 })
+	if len(all) == 0 {
+		return nil, failure
+	}
+	deliveries, err := m.Ledger.Deliveries(ctx)
+	if err != nil {
+		return nil, err
+	}
+	restoredAt, err := m.RestoredAt(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, in := range all {
+		service := in.Services[0].Definition
+		s := situation{Deliveries: deliveries[in.Name], keyed: in.Keyed, updated: service.Updated, restoredAt: restoredAt}
+		s.source, s.canReplay = sourceOf(m.Snapshot(), in)
+		if in.Model.ChangedStep() != nil && s.plan().reason != "" {
+			s.hasAllKeys, err = m.Ledger.Memory().HasDeliveredAll(ctx, service)
+			failure = errors.Join(failure, err)
+		}
+		if p := s.plan(); p.reason != "" {
+			open = append(open, Question{s.question(p), in, s, p})
+		}
+	}
+	return open, failure
+}
+
+func sourceOf(snap *odb.Snapshot, in *inventory.Integration) (source string, canReplay bool) {
+	isOnlyTrigger := len(in.Jobs)+len(in.Channels) == 1
+	switch {
+	case len(in.Jobs) > 0: // its run is an ordinary one
+		repeatsNothing := len(in.Keyed.Names) == len(in.Model.Targets) || in.Model.ChangedStep() != nil
+		return integrations.SourceJob, isOnlyTrigger && in.Keyed.Alone && repeatsNothing
+	case len(in.Channels) > 0 && in.Channels[0].S.Transport == "file":
+		spec := in.Channels[0].S.File
+		return integrations.SourceFile, isOnlyTrigger && in.Keyed.Alone && spec.After == "move" && spec.Batch == 0
+	}
+	lacksContent := func(channel odb.Named[*odb.ChannelSpec]) bool { return !storesContent(snap, channel.S) }
+	return integrations.SourceMessage, in.Keyed.Alone && !slices.ContainsFunc(in.Channels, lacksContent)
+}
+
+// storesContent reports whether the message log has the input of a channel's successful messages.
+func storesContent(snap *odb.Snapshot, channel *odb.ChannelSpec) bool {
+	setting := channel.Messages.Content
+	if setting == "monitoring" {
+		setting = odb.MonitoringOf(snap).Messages.Content
+	}
+	return setting == "all"
+}
+
+// Dismiss ends a question without a delivery.
+func (m Manager) Dismiss(ctx context.Context, q *Question) error {
+	return m.Ledger.UpdateDeliveries(ctx, q.integration.Name, func(d *ledger.Deliveries) {
+		q.endRestore(d)
+		for i := range d.Inputs {
+			d.Inputs[i].Accepted = q.situation.keyed.Digests
+		}
+	})
+}
+
+// endRestore removes the inputs of the backup, so that no later question offers them as the newest.
+func (q *Question) endRestore(d *ledger.Deliveries) {
+	if q.plan.restored {
+		d.Inputs, d.Restored = slices.DeleteFunc(d.Inputs, q.situation.predatesRestore), q.situation.restoredAt
+	}
+}

@@ -1,0 +1,165 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/odb"
+)
+
+const maxInputs = 50
+
+// DeliveredInput is an input that an integration which overwrites by key has processed.
+type DeliveredInput struct {
+	Run     string    `json:"run"`
+	CID     string    `json:"cid,omitempty"`
+	File    string    `json:"file,omitempty"`
+	Message string    `json:"message,omitempty"` // the ID of a file
+	Age     int64     `json:"age"`               // see [ageState]
+	Started time.Time `json:"started"`
+
+	Targets  []string `json:"targets,omitempty"`  // see [Config.Overwritten]
+	Accepted []string `json:"accepted,omitempty"` // other ones, for which an operator has declined to deliver it again
+
+	Done    bool `json:"done,omitempty"`
+	Wrote   bool `json:"wrote,omitempty"`
+	Partial bool `json:"partial,omitempty"` // it has removed no rows from a mirrored table
+	Omitted int  `json:"omitted,omitempty"` // the inputs directly before it that are no longer listed
+}
+
+// Deliveries lists the latest inputs of an integration.
+type Deliveries struct {
+	Inputs   []DeliveredInput `json:"inputs,omitempty"`  // oldest first
+	Since    time.Time        `json:"since,omitzero"`    // the end of the last run of an earlier release
+	Restored time.Time        `json:"restored,omitzero"` // the restore for which the inputs were completed
+
+	// Through is the start of the latest run whose writes the list accounts for.
+	Through time.Time `json:"through,omitzero"`
+}
+
+// deliveredInput returns nil unless an attempt has something to add to [Deliveries].
+func (a *attempt) deliveredInput(state string) *DeliveredInput {
+	isDone, wrote := state == integrations.RunDone, a.Counts.Written+a.Counts.Removed > 0
+	if a.turn == nil || a.replay() != nil || !isDone && !wrote {
+		return nil
+	}
+	return &DeliveredInput{
+		Run: a.ID, CID: a.origin.CID, File: a.file, Message: a.FileMessage, Age: a.read.UnixMicro(), Started: a.Started.UTC(),
+		Done: isDone, Wrote: wrote, Partial: a.notRemoved != nil,
+	}
+}
+
+// describeInputs sets the targets of the inputs in p.
+func (l *Ledger) describeInputs(ctx context.Context, p *updates) (err error) {
+	for _, u := range p.list {
+		if u.input == nil || l.cfg.Overwritten == nil {
+			continue
+		}
+		u.input.Targets, err = l.cfg.Overwritten(ctx, u.version)
+		if err != nil && odb.KindOf(err) != odb.NotFound {
+			return err
+		}
+	}
+	return nil
+}
+
+// deliveries also describes an activity that has only the runs of an earlier release.
+func (s *activity) deliveries() Deliveries {
+	d := s.Deliveries
+	if !d.Through.IsZero() {
+		return d
+	}
+	for _, r := range s.Runs {
+		if r.State == integrations.RunDone {
+			d.Since = instant.Latest(d.Since, r.Updated)
+		}
+	}
+	d.Through = d.Since
+	return d
+}
+
+// addInputs must precede the updates of the runs.
+func (s *activity) addInputs(p *updates) {
+	hasGap := !p.droppedAt.IsZero()
+	for _, u := range p.list {
+		if u.input == nil && !u.isReplay {
+			continue
+		}
+		s.Deliveries = s.deliveries()
+		s.Deliveries.Through = instant.Latest(s.Deliveries.Through, u.Started)
+		if u.input == nil {
+			continue
+		}
+		in := *u.input
+		if hasGap {
+			in.Omitted, hasGap = 1, false
+		}
+		s.Deliveries.Add(in)
+	}
+}
+
+// Add inserts an input, or replaces that of its run. If the list is full, it retains the last input of each series with
+// equal targets.
+func (d *Deliveries) Add(in DeliveredInput) {
+	if i := slices.IndexFunc(d.Inputs, func(other DeliveredInput) bool { return other.Run == in.Run }); i >= 0 {
+		earlier := d.Inputs[i]
+		if earlier.Done { // a redelivery writes nothing
+			return
+		}
+		in.Omitted = max(in.Omitted, earlier.Omitted)
+		d.Inputs = slices.Delete(d.Inputs, i, i+1)
+	}
+	d.Inputs = append(d.Inputs, in)
+	slices.SortStableFunc(d.Inputs, func(a, b DeliveredInput) int { return cmp.Compare(a.Age, b.Age) })
+	if len(d.Inputs) <= maxInputs {
+		return
+	}
+	oldest := 0
+	for i := range maxInputs {
+		if slices.Equal(d.Inputs[i].Targets, d.Inputs[i+1].Targets) {
+			oldest = i
+			break
+		}
+	}
+	d.Inputs[oldest+1].Omitted += d.Inputs[oldest].Omitted + 1
+	d.Inputs = slices.Delete(d.Inputs, oldest, oldest+1)
+}
+
+// Deliveries returns the inputs of each integration that has run, by name. Those of other nodes appear within a few seconds.
+func (l *Ledger) Deliveries(ctx context.Context) (map[string]Deliveries, error) {
+	flushCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushEvery)
+	defer cancel()
+	_ = l.flush(flushCtx) // retried in the background
+	all, err := l.activities(ctx)
+	byName := map[string]Deliveries{}
+	for _, s := range all {
+		d := s.deliveries()
+		for _, r := range s.Runs {
+			if r.State == integrations.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor { // its node has stopped
+				d.Through = instant.Latest(d.Through, r.Started)
+			}
+		}
+		byName[s.Name] = d
+	}
+	return byName, err
+}
+
+// UpdateDeliveries stores what change makes of an integration's inputs.
+func (l *Ledger) UpdateDeliveries(ctx context.Context, integration string, change func(*Deliveries)) error {
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
+	defer cancel()
+	return record.WithLock(ctx, l.activityLock(), func(lock odb.Lease) error {
+		s, id := activity{Name: integration}, digest(integration)
+		if _, err := l.read(ctx, record.IntegrationActivity, id, &s); err != nil {
+			return err
+		}
+		s.Deliveries = s.deliveries()
+		change(&s.Deliveries)
+		return record.IntegrationActivity.Write(ctx, l.cfg.Cursors, lock, entryOf(id, s))
+	})
+}

@@ -1,0 +1,56 @@
+package ledger
+
+import (
+	"context"
+	"math"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/service"
+)
+
+// A replay delivers a completed input again, to the targets with a key. The inputs are replayed newest first, and each
+// retains its age, so the write log has every key that an older one must skip.
+
+// replay returns nil unless the attempt is one.
+func (a *attempt) replay() *resumable.Replay {
+	if a.control.Resend == nil {
+		return nil
+	}
+	return a.control.Resend.Replay
+}
+
+// beginReplay follows [attempt.setAge]. A replay bypasses the remembered keys, which describe all targets.
+func (a *attempt) beginReplay(out *begun) {
+	replay := a.replay()
+	if replay == nil {
+		return
+	}
+	a.Age, a.read, a.isRepeated = replay.Age, time.UnixMicro(replay.Age), true
+	a.File = "" // no later file continues this run
+	out.Replay, out.Remembers = true, false
+}
+
+// outdatedInReplay is [Ledger.outdated] for a replay. It fails if the keys of any later input are unknown.
+func (l *Ledger) outdatedInReplay(ctx context.Context, a *attempt, in tableKeys) (any, error) {
+	own, out, isKnown := a.positionOf(math.MaxUint32), outdatedKeys{Indexes: []int{}}, false
+	err := l.withWrites(ctx, a.integration, func(log *loadedWrites) {
+		isLater := func(key uint64) bool { return log.writes[key].compare(own) > 0 }
+		isReplayed := log.writes[unknownKey].micros <= a.replay().Through.UnixMicro() && len(log.writes) < MaxWrittenKeys
+		isKnown = a.watched && (isReplayed || !isLater(unknownKey))
+		isReplaced := isLater(keyDigest(in.Table, allKeys))
+		for i, key := range in.Keys {
+			if isReplaced || isLater(keyDigest(in.Table, key)) {
+				out.Indexes = append(out.Indexes, i)
+			}
+		}
+	})
+	if err != nil {
+		return nil, unavailable(err)
+	}
+	if !isKnown {
+		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "it could overwrite later input, whose keys are not known; try again")
+	}
+	return out, nil
+}

@@ -1,0 +1,236 @@
+package integration_test
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/cli"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/tests/kittest"
+)
+
+var printedDecision = regexp.MustCompile(`signalbox (integrations (?:redeliver|accept) \S+ [0-9a-f]+)`)
+
+func (s *site) typed(line string) string {
+	var output strings.Builder
+	env := cli.Env{Args: append(strings.Fields(line), "--dir", s.Dir), Stdout: &output, Stderr: &output, LookupEnv: func(string) (string, bool) { return "", false }}
+	cli.Main(s.t.Context(), env)
+	return output.String()
+}
+
+// affectedItem returns what todo prints about the integration's affected inputs.
+func (s *site) affectedItem() string {
+	_, item, _ := strings.Cut(s.typed("todo"), "confirm "+s.name+": its targets may have wrong values")
+	item, _, _ = strings.Cut(item, "\nconfirm ")
+	return item
+}
+
+// followTodo runs the first command of an item that has all parts, and returns its output.
+func (s *site) followTodo(parts ...string) string {
+	s.t.Helper()
+	item := s.affectedItem()
+	command := printedDecision.FindStringSubmatch(item)
+	for _, part := range parts {
+		if command == nil || !strings.Contains(item, part) {
+			s.t.Fatalf("todo prints %s; want an item of %s with %q", s.typed("todo"), s.name, part)
+		}
+	}
+	return strings.TrimSpace(s.typed(command[1]))
+}
+
+// processed returns the paths of the files in the done folder that match a pattern.
+func (s *site) processed(pattern string) []string {
+	return testkit.Glob(s.t, s.in, "done/*/"+pattern)
+}
+
+// delivers processes a file with rows such as "A=1", and waits until it is in the done folder.
+func (s *site) delivers(name, header, rows string) {
+	s.t.Helper()
+	before := len(s.processed("*"))
+	s.drop(name, header+"\n"+strings.NewReplacer("=", ",", " ", "\n").Replace(rows)+"\n")
+	testkit.Eventually(s.t, name+" is processed", func() bool { return len(s.processed("*")) > before })
+}
+
+// mapConstant saves a wrong mapping of a field of the first target, and returns a function that rolls it back.
+func (s *site) mapConstant(to string) (undo func()) {
+	s.t.Helper()
+	before := kittest.Must(s.API.Status(s.t.Context()))(s.t).Revision
+	s.saveEdited(false, func(m *model.Model) {
+		for i, f := range m.Targets[0].Fields {
+			if f.To == to {
+				m.Targets[0].Fields[i].Value = &model.Value{Constant: "0"}
+			}
+		}
+	})
+	return func() { kittest.Must(s.API.Rollback(s.t.Context(), client.RollbackRequest{Revision: before}))(s.t) }
+}
+
+func (a *shopAPI) take() string {
+	accepted := a.String()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.accepted = nil
+	return accepted
+}
+
+func TestAffectedInputs(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.sub("price feed", undoneFeed)
+	s.sub("later input", undoneBeforeLaterInput)
+	s.sub("missing file", undoneWithoutFile)
+	s.sub("mirror", undoneMirror)
+	s.sub("requests", undoneRequests)
+}
+
+func undoneFeed(s *site) {
+	shop := s.deployShop("undone-feed", shopRemembers, shopLogs)
+	s.delivers("prices.csv", "sku,price", "A=1 B=1")
+	s.saveEdited(false, func(m *model.Model) { m.Targets[0].Name = "store" })
+	s.equal("the item after an ordinary edit", s.affectedItem(), "")
+	undo := s.mapConstant("json.price")
+	s.delivers("prices.csv", "sku,price", "A=2 B=2")
+	s.delivers("prices.csv", "sku,price", "A=3 C=3")
+	undo()
+	shop.take()
+	shop.refuse("B=2", http.StatusServiceUnavailable)
+	if got := s.followTodo("undone", "prices.csv", "store"); !strings.Contains(got, "was not delivered again") {
+		s.t.Errorf("during an outage, the command prints %s", got)
+	}
+	s.equal("accepted during the outage", shop.take(), "A=3 C=3")
+	shop.refuse("", 0)
+	s.equal("output", s.followTodo("undone"), "delivered 2 inputs of integration undone-feed again")
+	s.equal("accepted", shop.take(), "A=3 C=3 B=2")
+	s.equal("to do", s.typed("todo"), "nothing to do\n")
+
+	undo = s.mapConstant("json.price")
+	s.delivers("4.csv", "sku,price", "A=4")
+	undo()
+	s.delivers("5.csv", "sku,price", "A=4 B=2 C=3")
+	s.equal("the item after all keys were delivered", s.affectedItem(), "")
+}
+
+func undoneBeforeLaterInput(s *site) {
+	shop := s.deployShop("undone-later", shopLogs)
+	s.delivers("1.csv", "sku,price", "A=1")
+	undo := s.mapConstant("json.price")
+	s.delivers("2.csv", "sku,price", "A=2 B=2")
+	undo()
+	s.delivers("3.csv", "sku,price", "A=3")
+	shop.take()
+	s.followTodo("2.csv", "3.csv")
+	s.equal("accepted", shop.take(), "A=3 B=2")
+
+	s.mapConstant("json.price")
+	s.equal("a change has an item", s.affectedItem() != "", true)
+	s.delivers("4.csv", "sku,price", "A=4")
+	s.equal("the item after the next input", s.affectedItem(), "")
+}
+
+func undoneWithoutFile(s *site) {
+	shop := s.deployShop("undone-missing")
+	undo := s.mapConstant("json.price")
+	s.delivers("1.csv", "sku,price", "A=1")
+	s.delivers("2.csv", "sku,price", "A=2")
+	undo()
+	s.must(os.Remove(s.processed("2.csv")[0]))
+	shop.take()
+	if got := s.followTodo("1.csv", "2.csv"); !strings.Contains(got, "2.csv") || !strings.Contains(got, "the done folder does not have it") {
+		s.t.Errorf("the command prints %s", got)
+	}
+	s.equal("accepted", shop.take(), "")
+	s.typed(printedDecision.FindAllStringSubmatch(s.affectedItem(), -1)[1][1])
+	s.equal("the dismissed item", s.affectedItem(), "")
+}
+
+func undoneRequests(s *site) {
+	shop := s.deployShop("undone-requests", shopFromRequests(), shopLogs)
+	s.Apply("{kind: monitoring, name: monitoring, spec: {messages: {content: all}}}")
+	s.sendPrices(http.StatusOK, "A=1")
+	undo := s.mapConstant("json.price")
+	s.equal("the item after an edit", s.affectedItem(), "")
+	s.sendPrices(http.StatusOK, "A=2", "B=2")
+	undo()
+	s.sendPrices(http.StatusOK, "A=3")
+	shop.take()
+	s.equal("output", s.followTodo("undone", "message"), "delivered 2 inputs of integration undone-requests again")
+	s.equal("accepted", shop.take(), "A=3 B=2")
+
+	s.Apply("{kind: monitoring, name: monitoring, spec: {}}")
+	undo = s.mapConstant("json.price")
+	s.sendPrices(http.StatusOK, "A=4")
+	undo()
+	s.equal("without content", s.followTodo("cannot deliver it again"), "dismissed the affected inputs of integration undone-requests")
+}
+
+const mirroredRows = "select sku, qty from mirrored order by sku"
+
+func undoneMirror(s *site) {
+	db := s.useDatabase("sqlite")
+	s.exec(db, "create table mirrored (sku integer primary key, qty integer)")
+	s.deploy("mirror")
+	s.delivers("1.csv", "sku,qty", "1=1 2=1 3=1")
+	undo := s.mapConstant("qty")
+	s.delivers("2.csv", "sku,qty", "1=2 2=2 3=2")
+	s.delivers("3.csv", "sku,qty", "1=3 2=3")
+	undo()
+	s.hasRows(db, mirroredRows, "1,0", "2,0")
+	s.equal("output", s.followTodo("3.csv"), "delivered 1 input of integration mirror again")
+	s.hasRows(db, mirroredRows, "1,3", "2,3")
+	s.equal("to do", s.typed("todo"), "nothing to do\n")
+
+	undo = s.mapConstant("qty")
+	s.delivers("4.csv", "sku,qty", "1=4 2=4")
+	undo()
+	s.delivers("5.csv", "sku,qty", "1=5 2=5")
+	s.equal("the item after a complete run", s.affectedItem(), "")
+}
+
+// The backup has an open item for an older file, and lacks both a later file and a wrong mapping.
+func TestAffectedInputsAfterRestore(t *testing.T) {
+	t.Parallel()
+	feed := newSite(t)
+	db := feed.useDatabase("postgres")
+	feed.exec(db, "create table mirrored (sku integer primary key, qty integer)")
+	mirror := new(*feed)
+	shop := feed.deployShop("restored-feed", shopRemembers)
+	mirror.deploy("mirror", "sqlite", "postgres")
+	both := func(name, rows string) {
+		feed.delivers(name, "sku,price", rows)
+		mirror.delivers(name, "sku,qty", rows)
+	}
+	both("1.csv", "1=1 2=1 3=1")
+	undo := feed.mapConstant("json.price")
+	mirror.mapConstant("qty")
+	both("2.csv", "1=2 2=2 3=2")
+	undo()
+	feed.equal("items in the backup", feed.affectedItem() != "" && mirror.affectedItem() != "", true)
+
+	restore := feed.backUp()
+	feed.mapConstant("json.price")
+	mirror.mapConstant("qty")
+	both("3.csv", "1=3 2=3")
+	feed.must(feed.Stop())
+	restored, _ := restore(recovery.RestoreConfig{ReplaceCluster: true})
+	shop.take()
+	for _, s := range []*site{feed, mirror} {
+		restored.name = s.name
+		restored.must(os.CopyFS(filepath.Join(restored.Dir, "files", s.name, "done"), os.DirFS(filepath.Join(s.in, "done"))))
+		for _, name := range s.processed("*") {
+			copied := strings.Replace(name, feed.Dir, restored.Dir, 1)
+			restored.must(os.Chtimes(copied, time.Time{}, kittest.Must(os.Stat(name))(t).ModTime()))
+		}
+		t.Log(restored.followTodo("backup"))
+	}
+	restored.equal("accepted", shop.take(), "1=3 2=3 3=2")
+	restored.hasRows(db, mirroredRows, "1,3", "2,3")
+	restored.equal("to do", restored.typed("todo"), "nothing to do\n")
+}
