@@ -127,6 +127,8 @@ func describeItem(item todo.TodoItem) string {
 		return "a restore has lost request IDs"
 	case todo.KindRemoval:
 		return "removal of " + screen.Plural(item.Count, "row")
+	case todo.KindAffectedInputs:
+		return "its targets may have wrong values"
 	case todo.KindNotRemoved:
 		return "its mirror has removed no rows"
 	case todo.KindSetting:

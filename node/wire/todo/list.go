@@ -26,6 +26,7 @@ const (
 	KindRemoval         = "removal"          // a run would remove many rows of a mirrored table
 	KindNotRemoved      = "not_removed"      // a run had no proof that it may remove rows of a mirrored table
 	KindUnconfirmedKeys = "unconfirmed_keys" // an integration skips records that its targets may not have
+	KindAffectedInputs  = "affected_inputs"  // an integration has delivered them with another version, or before a restore
 	KindSetting         = "setting"          // a definition with a pinned value, or one that breaks a rule
 	KindPaused          = "paused"           // a pause that no operator has chosen
 	KindJoinRequest     = "join_request"     // a host that asks to become a node
@@ -99,7 +100,7 @@ type TodoGap struct { //nolint:revive // TypeScript and OpenAPI have one namespa
 // TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due.
 type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
 	ID      string    `json:"id" jsonschema:"the same in every list that has the item"`
-	Kind    string    `json:"kind" jsonschema:"approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, backlog, request_ids, removal, not_removed, unconfirmed_keys, setting, paused or join_request; later releases add others"`
+	Kind    string    `json:"kind" jsonschema:"approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, backlog, request_ids, removal, not_removed, unconfirmed_keys, affected_inputs, setting, paused or join_request; later releases add others"`
 	Subject string    `json:"subject" jsonschema:"name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node"`
 	Count   int64     `json:"count"`
 	Since   time.Time `json:"since,omitzero" jsonschema:"when the oldest began to wait; absent if that is unknown"`
@@ -138,7 +139,7 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	Removal  *integrations.Removal         `json:"removal,omitempty" jsonschema:"only for removal, whose count is the number of absent rows"`
 	Withheld *integrations.WithheldRemoval `json:"withheld,omitempty" jsonschema:"only for not_removed"`
 
-	Unconfirmed *integrations.UnconfirmedKeys `json:"unconfirmed,omitempty" jsonschema:"only for unconfirmed_keys"`
+	Unconfirmed *integrations.UnconfirmedKeys `json:"unconfirmed,omitempty" jsonschema:"only for unconfirmed_keys and affected_inputs"`
 }
 
 // TodoPeriod is the time between a backup and its restore.

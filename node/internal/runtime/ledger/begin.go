@@ -93,6 +93,7 @@ type begun struct {
 	Remembers bool   `json:"remembers"`
 	Waits     bool   `json:"waits,omitempty"`
 	Remapped  bool   `json:"remapped,omitempty"`
+	Replay    bool   `json:"replay,omitempty"`
 
 	Background bool `json:"background"`
 	Upgrading  bool `json:"upgrading,omitempty"`
@@ -162,6 +163,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	out.Open = len(a.open) > 0
 	out.Upgrading = l.cfg.Snapshot().IsUnmigrated()
 	a.setAge()
+	a.beginReplay(&out)
 	outcomes.Of(c).BeginRun(l.mailRun(a))
 	if a.claim != nil {
 		var err error

@@ -182,6 +182,9 @@ func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMes
 	if err != nil {
 		return nil, err
 	}
+	if a.replay() != nil {
+		return l.outdatedInReplay(ctx, a, in)
+	}
 	own := a.positionOf(math.MaxUint32) // the records of one message do not outdate each other
 	own.micros = cmp.Or(in.After, own.micros)
 	out := outdatedKeys{Indexes: []int{}}

@@ -86,6 +86,8 @@ export interface Begun {
   watched?: boolean;
   /** Earlier attempts had another version of the package, so they may have written other values. */
   remapped?: boolean;
+  /** A completed input is delivered again, only to the targets with a key, and without the keys of later input. */
+  replay?: boolean;
   /** Earlier runs may still be writing, so `awaitTurn` must precede the first write. */
   waits?: boolean;
   /** What a repeated input does with outdated records. */

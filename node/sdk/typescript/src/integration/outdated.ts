@@ -10,7 +10,7 @@ import type { Data, Integration, Target } from "./types";
 const changedTable = "$changed";
 
 /** Returns what derives the key of a result, if the target overwrites by key. */
-const keyerOf = ({ writer }: Target): ((result: Data) => unknown) | undefined => {
+export const keyerOf = ({ writer }: Target): ((result: Data) => unknown) | undefined => {
   if (writer.kind === "table") return writer.keyOf;
   return writer.kind === "request" ? writer.resource?.keyOf : undefined;
 };
@@ -44,7 +44,7 @@ export function isWrittenAfter({ changedKey }: Item, after: number): boolean {
 }
 
 /** Returns the keys that a target has received or will receive. */
-function keysOf(target: Target, index: number, items: Item[]): ItemKeys {
+export function keysOf(target: Target, index: number, items: Item[]): ItemKeys {
   const keyOf = keyerOf(target)!;
   const keys: TableKeys = { table: tableOf(target), keys: [], lines: [] };
   const owners: Item[] = [];

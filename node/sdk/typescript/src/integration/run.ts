@@ -23,6 +23,7 @@ import { deliverQuery } from "./querycommit";
 import { rehearse } from "./rehearsal";
 import { originOf, Reopened } from "./reopened";
 import { RepeatedKeys } from "./repeated";
+import { limitReplay } from "./replay";
 import { digestOf, type Resend, resendConflict, type ResendState, withLeftovers } from "./resend";
 import { RowWriters } from "./rowwriters";
 import { rejectTruncated } from "./truncation";
@@ -74,7 +75,7 @@ class Attempt implements ItemDetails {
   private delivery!: Delivery;
   private pipeline!: Pipeline;
   private batches: Iterator<Batch> | undefined;
-  private readonly hasBackground: boolean;
+  private readonly begun: Begun;
   private readonly overlap = new Overlap();
   private readonly backlog: Backlog | undefined;
   /** Read, but not yet passed to the targets. */
@@ -94,9 +95,9 @@ class Attempt implements ItemDetails {
     this.progress = new Progress(begun);
     this.account = new Account(integration, plan, this.progress, this, originOf(info, integration));
     this.writeLog = new WriteLog(begun, this.progress);
-    this.outdated = begun.outdated && new OutdatedRecords(begun, integration, this.progress);
+    this.outdated = begun.replay ? undefined : begun.outdated && new OutdatedRecords(begun, integration, this.progress);
     this.mayRepeat = begun.open === true;
-    this.hasBackground = begun.background === true;
+    this.begun = begun;
     // A strict run delivers the batches before its first rejection, and a resumed one must look up skipped records too.
     const hasBacklog = info.remembers === true && !this.strict && !begun.resumed && mayPostpone(integration);
     this.backlog = hasBacklog ? new Backlog() : undefined;
@@ -109,7 +110,7 @@ class Attempt implements ItemDetails {
 
   stateOf(item: Item): Omit<ResendState, "meta"> {
     const { leftovers, unconfirmed, collision, lookups } = item;
-    return { ...this.delivery.receiptsOf(item), leftovers, unconfirmed, notation: this.integration.notation, group: this.pipeline.groupOf(item), collision, lookups };
+    return { ...this.delivery.receiptsOf(item), leftovers, unconfirmed, notation: this.integration.notation, group: this.pipeline.groupOf(item), collision, lookups, replayed: this.begun.replay };
   }
 
   run(input: unknown): Counts {
@@ -178,7 +179,7 @@ class Attempt implements ItemDetails {
     this.outdated?.requireAllCollected();
     writeLog.awaitTurn(integration.targets, undefined);
     if (pipeline.read === 0 && !excluded && integration.onEmpty === "fail") throw new Invalid("the input has no records; check the system that sends it");
-    if (this.plan.files.length > 0 || blocked) for (const items of this.delivery.finish(integration.onEmpty === "write" && !this.resend)) this.pass(items);
+    if (this.plan.files.length > 0 || blocked) for (const items of this.delivery.finish(integration.onEmpty === "write" && !this.resend && !this.begun.replay)) this.pass(items);
     account.settleCollected("written");
     this.outdated?.requireNoneHeld();
     this.removeAbsent();
@@ -260,6 +261,7 @@ class Attempt implements ItemDetails {
     this.open = items;
     this.writeLog.awaitTurn(this.integration.targets, this.isWhole ? items : undefined);
     this.pipeline.comparison?.storeClaims();
+    limitReplay(this.begun, items, this.integration.targets);
     this.delivery.restore(items);
     this.rowWriters?.reopen();
     this.mirror?.reopen(items);
@@ -270,7 +272,7 @@ class Attempt implements ItemDetails {
 
   /** Reports whether the next batch may be mapped while this one is written. The step `changed` depends on the outcome. */
   private mayOverlap(items: Item[]): boolean {
-    return items.length >= minOverlapped && this.hasBackground && !this.resend && !this.pipeline.comparison && !this.endsRun(items);
+    return items.length >= minOverlapped && this.begun.background === true && !this.resend && !this.pipeline.comparison && !this.endsRun(items);
   }
 
   private endsRun(items: Item[]): boolean {
