@@ -36,9 +36,11 @@ func (n *Node) openSchedule(context.Context) (err error) {
 			Store:          n.store,
 			OldestRevision: n.lowestRunning,
 			Prune:          n.durable.Prune,
-			PruneOutcomes:  func(ctx context.Context) error { return n.outcomes.Prune(ctx, n.failures, unknownstep.IsOpen(n.workflows)) },
-			Log:            n.log,
-			Audit:          n.acted,
+			PruneOutcomes: func(ctx context.Context) error {
+				return n.outcomes.Prune(ctx, n.failures, unknownstep.IsOpen(n.workflows))
+			},
+			Log:   n.log,
+			Audit: n.acted,
 		}), n.figures.Job()},
 		IsIntegration: func(ctx context.Context, snap *odb.Snapshot, service string) (bool, error) {
 			return n.integrations.IsIntegration(ctx, snap, n.deployer, service)
