@@ -102,7 +102,7 @@ function Setting({ cluster, kind, fields, rows, start, given, onClose }: Props &
   const command = differ.length > 0 && <CopyCommand cluster={cluster} words={() => differ.map((row) => changeWords(fields, row, changed(row), reason))} />
   const title = given.field ? t(stops ? 'bulk.offTitle' : 'bulk.onTitle', { n: rows.length }) : t('bulk.setTitle', { n: rows.length })
   return (
-    <Confirm {...(stops && { cluster })} title={title} action={t('action.save')} calm={!stops} busy={differ.length === 0 || gate.checking} aside={command} onConfirm={() => gate.confirm(() => start(differ, run))} onClose={onClose}>
+    <Confirm {...(stops && { cluster })} title={title} action={t('action.save')} calm={!stops} busy={gate.checking} ready={differ.length > 0} aside={command} onConfirm={() => gate.confirm(() => start(differ, run))} onClose={onClose}>
       {!given.field && (
         <FormParts value={{ spec: { [name]: value }, stored: {}, faults: new Map(), readOnly: false, names, change: (path, next) => setValue(getAt(setAt({ [name]: value }, path, next), [name])) }}>
           <div className="form" style={{ paddingBottom: 'var(--sb-2)' }}>

@@ -143,7 +143,7 @@ function Backfilling({ cluster, job, onClose }: Of) {
   const ready = whole && wanted === `${from} ${to}` && plan.data !== undefined && plan.data.calls > 0
   return (
     <Confirm
-      title={t('jobs.backfillTitle', { name: job.job })} action={ready ? t('jobs.backfill.go', { n: plan.data.calls }) : t('jobs.backfill')} calm busy={act.isPending || !ready} size="xl"
+      title={t('jobs.backfillTitle', { name: job.job })} action={ready ? t('jobs.backfill.go', { n: plan.data.calls }) : t('jobs.backfill')} calm busy={act.isPending} ready={ready} size="xl"
       aside={whole && <CopyCommand cluster={cluster} words={() => [['job', 'backfill', job.job, '--from', span().from, '--to', span().to]]} />} onConfirm={() => act.mutate()} onClose={onClose}
     >
       <p>{t('jobs.backfill.help')}</p>

@@ -225,7 +225,7 @@ function Rotate({ cluster, onClose }: { cluster: Cluster; onClose: () => void })
     },
   })
   return (
-    <Confirm cluster={cluster} title={t('sealing.go')} action={t('sealing.go')} busy={act.isPending || (now?.finished ?? false)} onConfirm={() => { stopped.current = false; act.mutate() }} onClose={() => { stopped.current = true; onClose() }}>
+    <Confirm cluster={cluster} title={t('sealing.go')} action={t('sealing.go')} busy={act.isPending} ready={!now?.finished} onConfirm={() => { stopped.current = false; act.mutate() }} onClose={() => { stopped.current = true; onClose() }}>
       <p>{t('sealing.confirm')}</p>
       {now && <div role="status"><progress max={Math.max(now.total, 1)} value={now.done} aria-label={t('sealing.go')} style={{ width: '100%' }} /> {t('sealing.progress', { done: number(now.done), n: now.total })}</div>}
       {now && now.failed.length > 0 && <div className="box bad" role="alert"><strong>{t('sealing.failed', { n: now.failed.length })}</strong><ul>{now.failed.map((one) => <li key={one.kind + one.name}>{definitionLabel(one)}: <ServerText text={one.reason} /></li>)}</ul></div>}
@@ -251,7 +251,7 @@ function Forget({ cluster, onClose }: { cluster: Cluster; onClose: () => void })
     },
   })
   return (
-    <Confirm cluster={cluster} title={t('sealing.forget')} action={t('sealing.forget')} busy={act.isPending || !dry.isSuccess || dry.data.keys.length === 0} aside={<CopyCommand cluster={cluster} words={['secrets', 'rotate', '--forget-old']} />} onConfirm={() => act.mutate()} onClose={onClose}>
+    <Confirm cluster={cluster} title={t('sealing.forget')} action={t('sealing.forget')} busy={act.isPending} ready={dry.isSuccess && dry.data.keys.length > 0} aside={<CopyCommand cluster={cluster} words={['secrets', 'rotate', '--forget-old']} />} onConfirm={() => act.mutate()} onClose={onClose}>
       <p>{t('sealing.forget.help')}</p>
       {dry.isPending && <Loading />}
       {dry.isError && <Failed error={dry.error} retry={() => dry.mutate()} />}
