@@ -89,6 +89,7 @@ func TestAffectedInputs(t *testing.T) {
 	s.sub("missing file", undoneWithoutFile)
 	s.sub("mirror", undoneMirror)
 	s.sub("requests", undoneRequests)
+	s.sub("job", undoneJob)
 }
 
 func undoneFeed(s *site) {
@@ -171,6 +172,29 @@ func undoneRequests(s *site) {
 	s.equal("without content", s.followTodo("cannot deliver it again"), "dismissed the affected inputs of integration undone-requests")
 }
 
+func undoneJob(s *site) {
+	db := s.useDatabase("sqlite")
+	s.exec(db, "create table articles (sku text, price text)", "insert into articles values ('A', '1')")
+	shop := s.deployShop("undone-job", shopRemembers, shopLogs, []string{
+		"channel: {", "job: {at: '2099-01-01 00:00'}\n  query: {connection: db, sql: 'select * from articles'} #", "format: csv", "",
+	})
+	run := func(want string) {
+		s.typed("integrations run undone-job")
+		s.shopHas(shop, want)
+		s.done(1, 0, 0)
+		shop.take()
+	}
+	run("A=1 +A=1")
+	undo := s.mapConstant("json.price")
+	s.exec(db, "update articles set price = '2'")
+	run("A=0 +A=2")
+	undo()
+	s.followTodo("undone")
+	s.shopHas(shop, "A=2")
+	s.becomes("to do", "nothing to do\n", func() (any, error) { return s.typed("todo"), nil })
+	s.equal("accepted", shop.take(), "A=2")
+}
+
 const mirroredRows = "select sku, qty from mirrored order by sku"
 
 func undoneMirror(s *site) {
@@ -192,6 +216,18 @@ func undoneMirror(s *site) {
 	undo()
 	s.delivers("5.csv", "sku,qty", "1=5 2=5")
 	s.equal("the item after a complete run", s.affectedItem(), "")
+
+	// The wrong version has added rows whose removal exceeds the limit.
+	undo = s.mapConstant("qty")
+	s.delivers("6.csv", "sku,qty", "1=6 2=6")
+	undo()
+	s.exec(db, "insert into mirrored values (7, 0), (8, 0), (9, 0)")
+	if got := s.followTodo("6.csv"); !strings.Contains(got, "exceeds max_removed") {
+		s.t.Errorf("the command prints %s", got)
+	}
+	s.typed(regexp.MustCompile(`integrations confirm \S+ [0-9a-f]+`).FindString(s.typed("todo")))
+	s.hasRows(db, mirroredRows, "1,6", "2,6")
+	s.equal("to do", s.typed("todo"), "nothing to do\n")
 }
 
 // The backup has an open item for an older file, and lacks both a later file and a wrong mapping.

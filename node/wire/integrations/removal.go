@@ -28,6 +28,7 @@ type Removal struct {
 	CID       string    `json:"cid" jsonschema:"correlation ID of the attempt that asks"`
 	At        time.Time `json:"at"`
 	Confirmed bool      `json:"confirmed,omitempty" jsonschema:"it was confirmed, but the run has not finished"`
+	Replay    bool      `json:"replay,omitempty" jsonschema:"affected input was being delivered again, so no failed message belongs to it"`
 	Examples  []string  `json:"examples,omitempty" jsonschema:"up to 5 of the absent keys; only from /todo/content, and unless the message settings hide content"`
 }
 

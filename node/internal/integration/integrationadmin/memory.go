@@ -71,11 +71,11 @@ func (h Handlers) decideUnconfirmedKeys(c *endpoint.Call, request wire.NameAndBo
 	if action != integrations.KeysRedeliver && action != integrations.KeysAccept {
 		return out, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "action must be redeliver or accept")
 	}
-	question, err := h.Redelivery.Find(c.Context(), in.Name, request.Body.ID)
+	question, err := h.Redelivery.QuestionOf(c.Context(), in.Name)
 	if err != nil {
 		return out, err
 	}
-	if question != nil {
+	if question != nil && question.ID == request.Body.ID {
 		return h.decideInputs(c, in.Name, question, action)
 	}
 	out.Keys, err = h.Ledger.Memory().Decide(c.Context(), in.Services[0].Definition, request.Body)

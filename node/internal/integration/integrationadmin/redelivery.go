@@ -34,6 +34,19 @@ func (h Handlers) decideInputs(c *endpoint.Call, name string, q *redelivery.Ques
 	return out, err
 }
 
+// continueRedelivery delivers the affected inputs again after their removal was confirmed.
+func (h Handlers) continueRedelivery(c *endpoint.Call, name string) (out integrations.ConfirmedRemoval, err error) {
+	q, err := h.Redelivery.QuestionOf(c.Context(), name)
+	if err != nil {
+		return out, err
+	}
+	if q == nil || q.Inputs.Manual {
+		return out, endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s has no affected input that it can deliver again; decline the removal, and have the sender deliver the input", name)
+	}
+	decided, err := h.redeliver(c, q)
+	return integrations.ConfirmedRemoval{Outcome: decided.Outcome}, err
+}
+
 func (h Handlers) redeliver(c *endpoint.Call, q *redelivery.Question) (integrations.DecidedKeys, error) {
 	ctx, account := context.WithoutCancel(c.Context()), c.Caller.Account
 	inputs, finished := 0, make(chan error, 1)

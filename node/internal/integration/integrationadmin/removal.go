@@ -40,6 +40,9 @@ func (h Handlers) confirmRemoval(c *endpoint.Call, in wire.NameAndBody[integrati
 		return out, err
 	}
 	auditRemoval(c, "removal confirmed", found.Name, asked)
+	if asked.Replay {
+		return h.continueRedelivery(c, found.Name)
+	}
 	ctx, cancel := context.WithTimeout(c.Context(), confirmWait)
 	defer cancel()
 	resent, err := h.Failures.Resend(ctx, api.Resend{IDs: []string{asked.CID}, Key: odb.NewID(), SkipResolved: true}, c.Caller.Account, content.Permission{})
@@ -82,6 +85,9 @@ func (h Handlers) declineRemoval(c *endpoint.Call, in wire.NameAndBody[integrati
 		return wire.None{}, err
 	}
 	auditRemoval(c, "removal declined", found.Name, asked)
+	if asked.Replay {
+		return wire.None{}, nil
+	}
 	// A message that cannot be discarded now is listed as failed, and its resend asks again.
 	_, err = h.Failures.Discard(c.Context(), api.Discard{IDs: []string{asked.CID}}, c.Caller.Account, content.Permission{})
 	return wire.None{}, err

@@ -52,10 +52,10 @@ func (m Manager) Questions(ctx context.Context) (map[string]integrations.Unconfi
 	return byService, errors.Join(keysErr, err)
 }
 
-// Find returns an integration's question about inputs if it has an ID, and otherwise nil.
-func (m Manager) Find(ctx context.Context, integration, id string) (*Question, error) {
+// QuestionOf returns an integration's question about inputs, or nil.
+func (m Manager) QuestionOf(ctx context.Context, integration string) (*Question, error) {
 	open, err := m.open(ctx)
-	if i := slices.IndexFunc(open, func(q Question) bool { return q.integration.Name == integration && q.ID == id }); i >= 0 {
+	if i := slices.IndexFunc(open, func(q Question) bool { return q.integration.Name == integration }); i >= 0 {
 		return &open[i], nil
 	}
 	return nil, err

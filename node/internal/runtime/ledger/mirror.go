@@ -140,7 +140,11 @@ func (l *Ledger) noteWrite(ctx context.Context, a *attempt, rows rowCounts) (sta
 		if ended != nil && a.call.Job != nil {
 			s.Repeatable = &question{TableID: ended.TableID, Digest: ended.Digest, Removal: integrations.Removal{ID: ended.ID, Absent: ended.Absent, At: ended.At}}
 		}
-		s.Latest = mirrorInput{Run: a.ID, Time: a.read, Size: a.mirror.size, Rows: rows, Overtaken: s.hasOvertaken(a)}
+		latest := mirrorInput{Run: a.ID, Time: a.read, Size: a.mirror.size, Rows: rows, Overtaken: s.hasOvertaken(a)}
+		if ended != nil && ended.Replay && a.replay() != nil { // each replay is a run of its own
+			latest.ConfirmedDigests = s.Latest.ConfirmedDigests
+		}
+		s.Latest = latest
 		baseline := maps.Clone(rows)
 		for id, earlier := range s.Baseline {
 			if earlier > 0 && earlier < baseline[id] {
@@ -149,7 +153,7 @@ func (l *Ledger) noteWrite(ctx context.Context, a *attempt, rows rowCounts) (sta
 		}
 		s.Baseline = baseline
 	})
-	if err == nil && ended != nil && l.cfg.Discard != nil {
+	if err == nil && ended != nil && !ended.Replay && l.cfg.Discard != nil {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.superseded[ended.CID] = 0

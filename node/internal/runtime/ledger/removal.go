@@ -72,7 +72,7 @@ func (l *Ledger) newQuestion(a *attempt, s *mirrorState, t absentRows, reason st
 	q := &question{TableID: t.ID, Digest: t.Digest, Service: a.origin.Service, Channel: a.origin.Channel}
 	q.Removal = integrations.Removal{
 		ID: digest(odb.NewID())[:8], Reason: reason, Table: t.Table, Rows: max(s.Latest.Rows[t.ID], t.Absent), Absent: t.Absent,
-		File: a.file, CID: a.origin.CID, At: l.cfg.Now().UTC(),
+		File: a.file, CID: a.origin.CID, At: l.cfg.Now().UTC(), Replay: a.replay() != nil,
 	}
 	if earlier := cmp.Or(s.Question, s.Repeatable); earlier != nil && earlier.TableID == t.ID && earlier.Absent == t.Absent && earlier.Digest == t.Digest {
 		q.ID, q.At = earlier.ID, earlier.At
