@@ -46,7 +46,7 @@ linters:
         leaves:
           list-mode: lax
           files: ["**/odb/*.go", "**/cluster/**", "**/lb/**", "**/node/library/**", "**/node/internal/platform/netguard/**", "**/node/internal/platform/problem/**", "!$test"]
-          allow: [signalbox.internal/cluster/clock$, signalbox.internal/odb/atomicfile$, signalbox.internal/odb/hostfs$, signalbox.internal/odb/bytesize$, signalbox.internal/odb/textlimit$, signalbox.internal/odb/backoff$, signalbox.internal/node/library/, signalbox.internal/lb/socket$, signalbox.internal/lb/upstream$, signalbox.internal/odb/keypair$, signalbox.internal/odb/protocol$, signalbox.internal/odb/shellword$, signalbox.internal/odb/syserr$, signalbox.internal/odb/textfile$, signalbox.internal/odb/timetable$, signalbox.internal/odb/timezone$]
+          allow: [signalbox.internal/cluster/clock$, signalbox.internal/odb/atomicfile$, signalbox.internal/odb/hostfs$, signalbox.internal/odb/bytesize$, signalbox.internal/odb/textlimit$, signalbox.internal/odb/backoff$, signalbox.internal/node/library/, signalbox.internal/lb/front$, signalbox.internal/lb/socket$, signalbox.internal/lb/upstream$, signalbox.internal/odb/keypair$, signalbox.internal/odb/protocol$, signalbox.internal/odb/shellword$, signalbox.internal/odb/syserr$, signalbox.internal/odb/textfile$, signalbox.internal/odb/timetable$, signalbox.internal/odb/timezone$]
           deny:
             - pkg: signalbox.internal
               desc: this package is a leaf and imports nothing of ours; let node join the two

@@ -76,7 +76,7 @@ func (p *Pool) Forward(w http.ResponseWriter, r *http.Request, opts Options) Res
 			x.stopHangUp = front.AfterClientGone(r.Context(), x.c.hangUp)
 		}
 		h, _ := headerPool.Get().(http.Header)
-		err = x.relayResponses(h)
+		err = x.relayResponses(h) //nolint:contextcheck // it uses the context of x.r
 		clear(h)
 		headerPool.Put(h)
 	}
