@@ -90,6 +90,11 @@ func TestAffectedInputs(t *testing.T) {
 	s.sub("mirror", undoneMirror)
 	s.sub("requests", undoneRequests)
 	s.sub("job", undoneJob)
+	s.sub("mirror and feed", undoneMirrorAndFeed)
+	s.sub("rejected before", undoneAfterRejection)
+	s.sub("rejected during", rejectedByReplay)
+	s.sub("resent", resentWithWrongMapping)
+	s.sub("corrected", correctedBeforeReplay)
 }
 
 func undoneFeed(s *site) {
@@ -170,6 +175,82 @@ func undoneRequests(s *site) {
 	s.sendPrices(http.StatusOK, "A=4")
 	undo()
 	s.equal("without content", s.followTodo("cannot deliver it again"), "dismissed the affected inputs of integration undone-requests")
+}
+
+// The log has not received the rejected record, so the repair must not resolve it.
+func undoneAfterRejection(s *site) {
+	shop := s.deployShop("undone-rejected", shopRemembers, shopLogs)
+	s.delivers("1.csv", "sku,price", "A=1 B=1")
+	undo := s.mapConstant("json.price")
+	shop.refuse("A=0", http.StatusUnprocessableEntity)
+	s.delivers("2.csv", "sku,price", "A=2 B=2")
+	undo()
+	shop.take()
+	s.followTodo("2.csv")
+	s.equal("accepted", shop.take(), "A=2 B=2")
+	s.resend(s.deadLetter(), "")
+	s.equal("accepted after the resend", shop.take(), "A=2 +A=2")
+}
+
+func rejectedByReplay(s *site) {
+	shop := s.deployShop("undone-again", shopRemembers, shopLogs)
+	s.delivers("0.csv", "sku,price", "A=1 B=1")
+	undo := s.mapConstant("json.price")
+	s.delivers("1.csv", "sku,price", "A=2 B=2")
+	s.delivers("2.csv", "sku,price", "B=3")
+	undo()
+	shop.take()
+	shop.refuse("A=2", http.StatusUnprocessableEntity)
+	s.followTodo("1.csv", "2.csv")
+	shop.refuse("", 0)
+	s.resend(s.deadLetter(), "")
+	s.equal("accepted", shop.take(), "B=3 A=2")
+}
+
+func resentWithWrongMapping(s *site) {
+	shop := s.deployShop("undone-resent", shopRemembers)
+	shop.refuse("A=1", http.StatusUnprocessableEntity)
+	s.delivers("1.csv", "sku,price", "A=1 B=1")
+	shop.refuse("", 0)
+	undo := s.mapConstant("json.price")
+	s.resend(s.deadLetter(), "")
+	s.delivers("2.csv", "sku,price", "B=2")
+	undo()
+	shop.take()
+	s.followTodo("1.csv", "2.csv")
+	s.equal("accepted", shop.take(), "B=2 A=1")
+	s.equal("to do", s.typed("todo"), "nothing to do\n")
+}
+
+func correctedBeforeReplay(s *site) {
+	shop := s.deployShop("undone-corrected")
+	s.delivers("1.csv", "sku,price", "A=1 B=1")
+	undo := s.mapConstant("json.price")
+	shop.refuse("A=0", http.StatusUnprocessableEntity)
+	s.delivers("2.csv", "sku,price", "A=2 B=2")
+	undo()
+	s.resend(s.deadLetter(), `{"sku":"A","price":"25"}`)
+	shop.take()
+	s.followTodo("2.csv", "cannot deliver it again")
+	s.equal("accepted", shop.take(), "")
+}
+
+// Only the mirror loses the keys that a later file lacks.
+func undoneMirrorAndFeed(s *site) {
+	db := s.useDatabase("sqlite")
+	s.exec(db, "create table prices (sku text primary key, price text)")
+	table := "  - {name: table, connection: db, sql: {driver: sqlite, table: prices, mode: mirror, key: [sku]}, fields: [{to: sku, value: sku}, {to: price, value: price}]}\n"
+	shop := s.deployShop("undone-both", []string{"value: price}]}\n", "value: price}]}\n" + table})
+	s.delivers("1.csv", "sku,price", "A=1 B=1")
+	undo := s.mapConstant("json.price")
+	s.delivers("2.csv", "sku,price", "A=2 B=2 C=2")
+	s.delivers("3.csv", "sku,price", "A=3 B=3")
+	undo()
+	shop.take()
+	s.followTodo("2.csv", "3.csv")
+	s.equal("accepted", shop.take(), "A=3 B=3 C=2")
+	s.hasRows(db, "select * from prices order by sku", "A,3", "B,3")
+	s.equal("to do", s.typed("todo"), "nothing to do\n")
 }
 
 func undoneJob(s *site) {
@@ -264,9 +345,26 @@ func TestAffectedInputsAfterRestore(t *testing.T) {
 			copied := strings.Replace(name, feed.Dir, restored.Dir, 1)
 			restored.must(os.Chtimes(copied, time.Time{}, kittest.Must(os.Stat(name))(t).ModTime()))
 		}
+		restored.requireKnownOrder(filepath.Dir(strings.Replace(s.processed("3.csv")[0], feed.Dir, restored.Dir, 1)))
 		t.Log(restored.followTodo("backup"))
 	}
 	restored.equal("accepted", shop.take(), "1=3 2=3 3=2")
 	restored.hasRows(db, mirroredRows, "1,3", "2,3")
 	restored.equal("to do", restored.typed("todo"), "nothing to do\n")
+}
+
+// requireKnownOrder checks that nothing is replayed while a file that may be the newest is backdated or discarded.
+func (s *site) requireKnownOrder(doneDay string) {
+	s.t.Helper()
+	discardedDay := filepath.Join(doneDay, "..", "..", "discarded", filepath.Base(doneDay))
+	s.must(os.MkdirAll(discardedDay, 0o700))
+	for folder, modified := range map[string]time.Time{doneDay: time.Now().Add(-time.Hour), discardedDay: time.Now()} {
+		path := filepath.Join(folder, "4.csv")
+		s.must(os.WriteFile(path, nil, 0o600))
+		s.must(os.Chtimes(path, time.Time{}, modified))
+		if got := s.followTodo("backup"); !strings.Contains(got, "4.csv") {
+			s.t.Errorf("with %s, the command prints %s", path, got)
+		}
+		s.must(os.Remove(path))
+	}
 }

@@ -62,7 +62,7 @@ func TestSenderRetries(t *testing.T) {
 	other := nodetest.Join(t, "second", s.JoinToken(client.CreateJoinToken{}).Token)
 	for name, test := range map[string]func(*site, *accountsAPI, []*nodetest.Node){
 		"continues": continueRetry, "keyed": resolveKeyedRetry, "resent": retryAfterResend, "together": retryTogether,
-		"equal": holdEqualRequest, "overtaken": restartOvertakenRetry,
+		"elsewhere": retryOnOtherNode, "equal": holdEqualRequest, "overtaken": restartOvertakenRetry,
 	} {
 		s.sub(name, func(s *site) {
 			api := newAccountsAPI()
@@ -105,6 +105,22 @@ func resolveKeyedRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 		s.equal("status after a success", s.signUp(nodes[0], signUp, "Idempotency-Key", key), http.StatusOK)
 	}
 	s.equal("received", api, "[Acme Acme] [Ann@2 Ann@1]")
+}
+
+// The first run has delivered nothing yet when the retries arrive.
+func retryOnOtherNode(s *site, api *accountsAPI, nodes []*nodetest.Node) {
+	respond := make(chan struct{})
+	s.serve("crm", "", func(w http.ResponseWriter, r *http.Request) {
+		<-respond
+		api.ServeHTTP(w, r)
+	})
+	s.deploySignUps(nodes)
+	for _, n := range nodes {
+		s.giveUpOn(n, signUp)
+	}
+	close(respond)
+	s.equal("status of the retry", s.signUp(nodes[1], signUp), http.StatusOK)
+	s.equal("received", api, "[Acme] [Ann@1]")
 }
 
 func retryAfterResend(s *site, api *accountsAPI, nodes []*nodetest.Node) {

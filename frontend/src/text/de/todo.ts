@@ -44,7 +44,7 @@ export const todo = {
   'todo.help.failed_messages.fix': 'Der Code des Dienstes ist fehlgeschlagen. Beheben Sie den Fehler und senden Sie erneut.',
   'todo.help.failed_messages.resend': 'Senden Sie erneut, sobald die Ursache behoben ist.',
   'todo.help.failed_runs': 'Beseitigen Sie die Ursache und führen Sie sie erneut aus, oder schließen Sie sie.',
-  'todo.help.held_back': 'Spätere Eingaben haben neuere Werte geschrieben. Verwerfen Sie die Nachrichten, um diese zu behalten, oder senden Sie erneut und wählen Sie „Trotzdem senden“. Beim Verwerfen entfallen auch Felder, die nur diese Nachrichten haben.',
+  'todo.help.held_back': 'Spätere Eingaben haben neuere Werte geschrieben. Verwerfen Sie die Nachrichten, um die neueren Werte zu behalten, oder senden Sie erneut und wählen Sie „Trotzdem senden“. Beim Verwerfen entfallen auch Felder, die nur diese Nachrichten haben.',
   'todo.help.job': 'Beseitigen Sie zuerst die Ursache der Fehler, sonst pausiert der Job erneut.',
   'todo.help.job_run': 'Ein Knoten fiel während des Laufs aus. Prüfen Sie im Zielsystem, ob seine Arbeit erledigt wurde.',
   'todo.help.join_request': 'Stimmen Sie nur zu, wenn der Host denselben Code zeigt.',

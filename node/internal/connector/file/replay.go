@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
@@ -16,6 +17,12 @@ func ProcessedID(spec *odb.ChannelSpec, f Info) string {
 		f.Name = flatName(f.Name)
 	}
 	return messageID(f)
+}
+
+// ProcessedDay returns the name of the day's folder that has a file from [Processed].
+func ProcessedDay(f Info) string {
+	day, _, _ := strings.Cut(strings.TrimPrefix(f.Path, doneFolder+"/"), "/")
+	return day
 }
 
 // Replay returns a delivery that reads a file from [Processed] where it is. It cannot be settled, and s must stay
@@ -32,13 +39,15 @@ func Replay(ctx context.Context, s System, spec *odb.ChannelSpec, f Info) (*conn
 	return p.read(ctx, c)
 }
 
-// FailedAfter returns the name of a failed file that was modified after a time, or "".
-func FailedAfter(ctx context.Context, s System, after time.Time) (string, error) {
-	listing, err := s.List(ctx, failedFolder)
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil
+// FailedAfter returns the name of a failed or discarded file that was modified after a time, or "". It looks at no more
+// than limit discarded ones.
+func FailedAfter(ctx context.Context, s System, spec *odb.ChannelSpec, after time.Time, limit int) (string, error) {
+	failed, err := s.List(ctx, failedFolder)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", err
 	}
-	for _, f := range withRecords(listing) {
+	discarded, err := listArchive(ctx, s, spec, discardedFolder, limit)
+	for _, f := range append(withRecords(failed), discarded...) {
 		if f.Modified.After(after) {
 			return f.Name, nil
 		}

@@ -11,7 +11,8 @@ import (
 type Keyed struct {
 	Names   []string
 	Digests []string // of the settings that decide what each receives; they are stored
-	Mirrors bool     // each input is complete
+	Mirrors bool     // one of them is a mirrored table
+	Retains bool     // one of them retains the keys that a later input lacks
 	Alone   bool     // an input can reach them without any other effect
 }
 
@@ -20,7 +21,8 @@ func KeyedTargets(m model.Model) (k Keyed) {
 	for i, t := range m.Targets {
 		if hasKey(t) {
 			k.Names, k.Digests = append(k.Names, t.Name), append(k.Digests, digest(settingsOf(m, -1, i)))
-			k.Mirrors = k.Mirrors || t.SQL != nil && t.SQL.Mode == "mirror"
+			isMirror := t.SQL != nil && t.SQL.Mode == "mirror"
+			k.Mirrors, k.Retains = k.Mirrors || isMirror, k.Retains || !isMirror
 		}
 	}
 	k.Alone = canRepeatAlone(m, m.Steps) && !slices.ContainsFunc(m.Targets, func(t model.Target) bool { return t.Response != "" })

@@ -19,7 +19,7 @@ import (
 func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int, error) {
 	for _, channel := range q.integration.Channels {
 		if err := m.Snapshot().CheckResumed(channel.Kind, channel.Name); err != nil {
-			return 0, err
+			return 0, odb.Errorf(odb.Conflict, "deliver again the input of", q.integration.Name, "%v", err)
 		}
 	}
 	inputs := q.plan.inputs
@@ -53,7 +53,7 @@ func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int,
 		q.endRestore(d)
 		for _, in := range inputs {
 			d.Inputs = slices.DeleteFunc(d.Inputs, func(other ledger.DeliveredInput) bool { return other.Run == in.Run })
-			in.Targets, in.Accepted, in.Wrote = q.situation.keyed.Digests, nil, true
+			in.Targets, in.Accepted, in.Resent, in.Wrote = q.situation.keyed.Digests, nil, nil, true
 			d.Add(in)
 		}
 	})

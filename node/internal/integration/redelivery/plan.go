@@ -30,17 +30,20 @@ type plan struct {
 }
 
 // isComplete reports whether each input replaces all earlier ones.
-func (s situation) isComplete() bool { return s.keyed.Mirrors || s.source == integrations.SourceJob }
+func (s situation) isComplete() bool { return !s.keyed.Retains || s.source == integrations.SourceJob }
+
+// differs reports whether a version with these digests gives a target something else than the current one.
+func (s situation) differs(digests []string) bool {
+	return slices.ContainsFunc(s.keyed.Digests, func(d string) bool { return !slices.Contains(digests, d) })
+}
 
 func (s situation) isCurrent(in ledger.DeliveredInput) bool {
-	covers := func(digests []string) bool {
-		return !slices.ContainsFunc(s.keyed.Digests, func(d string) bool { return !slices.Contains(digests, d) })
-	}
-	return covers(in.Targets) || covers(in.Accepted)
+	return !s.differs(in.Targets) || !s.differs(in.Accepted)
 }
 
 func (s situation) isAffected(in ledger.DeliveredInput) bool {
-	return in.Done && in.Wrote && !s.isCurrent(in)
+	hasOtherValues := in.Wrote && s.differs(in.Targets) || slices.ContainsFunc(in.Resent, s.differs)
+	return in.Done && hasOtherValues && s.differs(in.Accepted)
 }
 
 func (s situation) predatesRestore(in ledger.DeliveredInput) bool {
@@ -99,7 +102,7 @@ func (s situation) isRepaired() bool {
 		return false
 	}
 	newest := s.Inputs[len(s.Inputs)-1]
-	if !newest.Done || !s.isCurrent(newest) || s.predatesRestore(newest) {
+	if !newest.Done || !s.isCurrent(newest) || s.isAffected(newest) || s.predatesRestore(newest) {
 		return false
 	}
 	return s.hasAllKeys || s.isComplete() && !newest.Partial
@@ -129,11 +132,15 @@ func (s situation) isManual(p plan) bool {
 	switch {
 	case !s.canReplay:
 		return true
+	case s.source == integrations.SourceJob:
+		return false
+	case slices.ContainsFunc(p.inputs, func(in ledger.DeliveredInput) bool { return in.Corrected }):
+		return true
 	case s.source == integrations.SourceMessage:
 		return p.restored
 	}
-	// A replay of a sample or a correction would remove rows.
-	return s.keyed.Mirrors && s.source == integrations.SourceFile && slices.ContainsFunc(p.inputs, func(in ledger.DeliveredInput) bool { return in.Partial })
+	// A replay of a sample would remove rows.
+	return s.keyed.Mirrors && slices.ContainsFunc(p.inputs, func(in ledger.DeliveredInput) bool { return in.Partial })
 }
 
 func (s situation) question(p plan) integrations.UnconfirmedKeys {

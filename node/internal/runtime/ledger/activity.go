@@ -70,6 +70,8 @@ type updates struct {
 	droppedAt time.Time           // the latest of them
 	changed   *change
 	sample    *sample
+
+	resends map[recordResend][]string // with their targets, once those are known
 }
 
 // indexOf returns the index of a run's update, or -1. slices.IndexFunc would copy each one.
@@ -258,6 +260,9 @@ func (l *Ledger) restore(g generation, taken *updates) {
 	newer := l.updatesOf(g)
 	for _, u := range newer.list {
 		taken.add(u)
+	}
+	for r := range newer.resends {
+		taken.addResend(r)
 	}
 	taken.droppedAt = instant.Latest(taken.droppedAt, newer.droppedAt)
 	taken.dropped = sum(taken.dropped, newer.dropped, 1)

@@ -26,6 +26,9 @@ type DeliveredInput struct {
 	Targets  []string `json:"targets,omitempty"`  // see [Config.Overwritten]
 	Accepted []string `json:"accepted,omitempty"` // other ones, for which an operator has declined to deliver it again
 
+	Resent    [][]string `json:"resent,omitempty"`    // like Targets, for each version that has delivered its rejected records
+	Corrected bool       `json:"corrected,omitempty"` // an operator has changed it or a record, so a replay would undo that
+
 	Done    bool `json:"done,omitempty"`
 	Wrote   bool `json:"wrote,omitempty"`
 	Partial bool `json:"partial,omitempty"` // it has removed no rows from a mirrored table
@@ -50,22 +53,75 @@ func (a *attempt) deliveredInput(state string) *DeliveredInput {
 	}
 	return &DeliveredInput{
 		Run: a.ID, CID: a.origin.CID, File: a.file, Message: a.FileMessage, Age: a.read.UnixMicro(), Started: a.Started.UTC(),
-		Done: isDone, Wrote: wrote, Partial: a.notRemoved != nil,
+		Done: isDone, Wrote: wrote, Partial: a.notRemoved != nil, Corrected: a.isCorrected(),
+	}
+}
+
+func (a *attempt) isCorrected() bool {
+	return a.call.Exchange != nil && a.call.Exchange.Correction != nil
+}
+
+// recordResend describes the resends of an input's rejected records with one version.
+type recordResend struct {
+	age       int64
+	version   string
+	corrected bool
+}
+
+// noteResend queues what the resend of a rejected record has delivered, if anything.
+func (l *Ledger) noteResend(a *attempt) {
+	if a.claim == nil || a.turn == nil || !a.Done && a.passed == 0 {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.updatesOf(a.generation).addResend(recordResend{a.read.UnixMicro(), a.origin.Version, a.isCorrected()})
+	l.flushSoon()
+}
+
+func (p *updates) addResend(r recordResend) {
+	if p.resends == nil {
+		p.resends = map[recordResend][]string{}
+	}
+	p.resends[r] = nil
+}
+
+func (d *Deliveries) addResend(r recordResend, targets []string) {
+	i := slices.IndexFunc(d.Inputs, func(in DeliveredInput) bool { return in.Age == r.age })
+	if i < 0 {
+		return
+	}
+	in := &d.Inputs[i]
+	in.Corrected = in.Corrected || r.corrected
+	if !slices.ContainsFunc(in.Resent, func(other []string) bool { return slices.Equal(other, targets) }) {
+		in.Resent = append(in.Resent, targets)
+	}
+	if !slices.Equal(in.Accepted, targets) {
+		in.Accepted = nil
 	}
 }
 
 // describeInputs sets the targets of the inputs in p.
 func (l *Ledger) describeInputs(ctx context.Context, p *updates) (err error) {
-	for _, u := range p.list {
-		if u.input == nil || l.cfg.Overwritten == nil {
-			continue
+	if l.cfg.Overwritten == nil {
+		return nil
+	}
+	targetsOf := func(version string) []string {
+		targets, failure := l.cfg.Overwritten(ctx, version)
+		if odb.KindOf(failure) != odb.NotFound {
+			err = cmp.Or(err, failure)
 		}
-		u.input.Targets, err = l.cfg.Overwritten(ctx, u.version)
-		if err != nil && odb.KindOf(err) != odb.NotFound {
-			return err
+		return targets
+	}
+	for _, u := range p.list {
+		if u.input != nil {
+			u.input.Targets = targetsOf(u.version)
 		}
 	}
-	return nil
+	for r := range p.resends {
+		p.resends[r] = targetsOf(r.version)
+	}
+	return err
 }
 
 // deliveries also describes an activity that has only the runs of an earlier release.
@@ -101,6 +157,9 @@ func (s *activity) addInputs(p *updates) {
 		}
 		s.Deliveries.Add(in)
 	}
+	for r, targets := range p.resends {
+		s.Deliveries.addResend(r, targets)
+	}
 }
 
 // Add inserts an input, or replaces that of its run. If the list is full, it retains the last input of each series with
@@ -111,7 +170,8 @@ func (d *Deliveries) Add(in DeliveredInput) {
 		if earlier.Done { // a redelivery writes nothing
 			return
 		}
-		in.Omitted = max(in.Omitted, earlier.Omitted)
+		in.Omitted, in.Resent = max(in.Omitted, earlier.Omitted), earlier.Resent
+		in.Corrected = in.Corrected || earlier.Corrected
 		d.Inputs = slices.Delete(d.Inputs, i, i+1)
 	}
 	d.Inputs = append(d.Inputs, in)

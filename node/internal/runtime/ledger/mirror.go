@@ -104,7 +104,7 @@ func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, 
 	err = l.updateMirrorOf(ctx, a, func(s *mirrorState) {
 		reason, out.Counted = whyNoRemoval(a, s, listed.Runs), s.Latest.Run == a.ID
 		out.Overtaken = s.hasOvertaken(a)
-		if reason == integrations.NotRemovedOutdated { // a user has caused the other reasons knowingly
+		if reason == integrations.NotRemovedOutdated && a.replay() == nil { // a user has caused the other reasons knowingly
 			l.addNotice(a, s, integrations.NotRemoved{Reason: reason})
 		}
 	})

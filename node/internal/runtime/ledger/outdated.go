@@ -113,6 +113,7 @@ func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *begun) error 
 // endWrites precedes the next attempt of the queue. The input of a run that is not done may be attempted again.
 func (l *Ledger) endWrites(ctx context.Context, a *attempt) {
 	l.forgetUnderWay(ctx, a)
+	l.noteResend(a)
 	if !a.Done && a.call.Job == nil {
 		l.startWatch(ctx, a)
 	}
@@ -195,14 +196,15 @@ func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMes
 		}
 		out.Uncertain = last.UnixMicro() > own.micros
 	}
-	if a.control.Resend != nil && in.After == 0 && !out.Uncertain {
+	replayed := a.replayedThrough()
+	if a.control.Resend != nil && in.After == 0 && !out.Uncertain && replayed.IsZero() {
 		if out.Uncertain, err = l.predatesRestore(ctx, a.read); err != nil {
 			return nil, unavailable(err)
 		}
 	}
 	err = l.withWrites(ctx, a.integration, func(log *loadedWrites) {
 		isLater := func(key uint64) bool { return log.writes[key].compare(own) > 0 }
-		out.Uncertain = out.Uncertain || isLater(unknownKey)
+		out.Uncertain = out.Uncertain || isLater(unknownKey) && log.writes[unknownKey].micros > replayed.UnixMicro()
 		isReplaced := isLater(keyDigest(in.Table, allKeys))
 		for i, key := range in.Keys {
 			wasSkipped := i < len(in.Claims) && a.memory != nil && slices.ContainsFunc(a.memory.KeysOf(in.Claims[i]), isLater)

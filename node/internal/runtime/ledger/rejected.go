@@ -95,7 +95,7 @@ func (l *Ledger) describe(a *attempt, r rejection) *deadletter.Record {
 	return &deadletter.Record{
 		Integration: a.integration, ChannelID: a.channelID, Run: a.ID, ID: r.ID, Count: max(r.Count, 1),
 		File: textlimit.Bytes(cmp.Or(r.File, a.file), 300), Line: r.Line, Stage: r.Stage, Missing: limitNames(r.Missing), Delivered: r.Delivered,
-		Reason: textlimit.Bytes(l.cfg.Messages().MaskSecrets(r.Reason), maxReason), Read: a.read, Origin: r.Origin,
+		Reason: textlimit.Bytes(l.cfg.Messages().MaskSecrets(r.Reason), maxReason), Read: a.read, Replayed: a.replayedThrough(), Origin: r.Origin,
 	}
 }
 

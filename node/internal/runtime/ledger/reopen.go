@@ -58,7 +58,7 @@ type openRecord struct{ id, origin string }
 func (l *Ledger) listOpen(ctx context.Context, a *attempt, remembers bool) error {
 	isJob := a.claim == nil && a.call.Job != nil && !a.direct
 	switch {
-	case a.claim != nil, !isJob && !remembers:
+	case a.claim != nil, !isJob && !remembers, a.replay() != nil: // a replay omits targets that a rejected record lacks
 		return nil
 	case !a.Bulk && l.cfg.Letters.Counts()[deadletter.RecordOwner(a.integration)] == 0:
 		return nil

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/service"
 )
@@ -19,6 +20,18 @@ func (a *attempt) replay() *resumable.Replay {
 		return nil
 	}
 	return a.control.Resend.Replay
+}
+
+// replayedThrough returns the time up to which replays have logged the keys of the input after the attempt's own.
+// It is zero unless the attempt is a replay, or resends a record that one has rejected.
+func (a *attempt) replayedThrough() time.Time {
+	switch {
+	case a.replay() != nil:
+		return instant.Latest(a.replay().Through, a.read)
+	case a.claim != nil:
+		return a.claim.Record.Replayed
+	}
+	return time.Time{}
 }
 
 // beginReplay follows [attempt.setAge]. A replay bypasses the remembered keys, which describe all targets.
@@ -50,7 +63,7 @@ func (l *Ledger) outdatedInReplay(ctx context.Context, a *attempt, in tableKeys)
 		return nil, unavailable(err)
 	}
 	if !isKnown {
-		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "it could overwrite later input, whose keys are not known; try again")
+		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "it could overwrite later input, whose keys are not known")
 	}
 	return out, nil
 }

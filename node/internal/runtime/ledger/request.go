@@ -35,6 +35,7 @@ type request struct {
 	senderWaits func() bool
 	writtenKeys func() []uint64 // nil if entry has them
 	deactivate  func()
+	isAnnounced func() bool // ends [Ledger.announceIfSlow], and reports whether it has stored the entry
 
 	entry      requestEntry
 	claimed    bool           // it continues the run of an earlier attempt
@@ -61,7 +62,7 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 		return nil
 	}
 	now := l.cfg.Now()
-	r := &request{fromSender: c.RepeatID == "", hasOwnID: c.Identity.Repeatable, arrived: time.Now(), deactivate: func() {}}
+	r := &request{fromSender: c.RepeatID == "", hasOwnID: c.Identity.Repeatable, arrived: time.Now(), deactivate: func() {}, isAnnounced: func() bool { return false }}
 	r.entry = requestEntry{Key: a.key, Service: c.Service, RequestID: c.Identity.ID, Started: now, Sent: now, Call: a.ID, Node: l.cfg.Node}
 	r.senderWaits = func() bool { return r.fromSender && !front.ClientGone(ctx) }
 	if r.fromSender {
@@ -93,7 +94,7 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 		a.linkMessage()
 	case !r.claimed:
 		r.deactivate = l.activate(r.fingerprint, &activeRequest{a.key, r.senderWaits, r.arrived})
-		r.writtenKeys = a.announcedKeys
+		r.writtenKeys, r.isAnnounced = a.announcedKeys, l.announceIfSlow(ctx, a)
 	}
 	return nil
 }
@@ -120,9 +121,8 @@ func (a *attempt) announcedKeys() []uint64 {
 
 // checkDelivered holds back the unchanged resend of a request if an identical one has since succeeded.
 func (a *attempt) checkDelivered(entry requestEntry) error {
-	resend, e := a.control.Resend, a.call.Exchange
-	isCorrected := e != nil && e.Correction != nil
-	if resend != nil && resend.SkipOutdated && !isCorrected && !entry.Delivered.IsZero() {
+	resend := a.control.Resend
+	if resend != nil && resend.SkipOutdated && !a.isCorrected() && !entry.Delivered.IsZero() {
 		return errEqualDelivered
 	}
 	return nil
@@ -156,12 +156,16 @@ func (l *Ledger) endRequest(ctx context.Context, a *attempt) {
 	defer a.mu.Unlock()
 	r, hasFailed, hasBegun := a.request, a.call.Failure() != nil, a.control.Resumes()
 	defer r.deactivate()
+	isAnnounced := r.isAnnounced()
+	deleteEntry := func() {
+		_ = l.writeInGroup(ctx, progressCursor(a.integration), []odb.CursorEntry{requestDeletion(r.fingerprint, a.key)})
+	}
 	if !hasFailed {
 		l.noteDelivered(ctx, a)
 	}
 	if !hasFailed && r.senderWaits() {
-		if r.claimed && !a.stored { // its header was pruned, so no commit has deleted the entry
-			_ = l.write(ctx, progressCursor(a.integration), []odb.CursorEntry{requestDeletion(r.fingerprint, a.key)})
+		if (r.claimed || isAnnounced) && !a.stored { // no commit has deleted the entry
+			deleteEntry()
 		}
 		return
 	}
@@ -173,6 +177,9 @@ func (l *Ledger) endRequest(ctx context.Context, a *attempt) {
 		_ = l.writeRequest(ctx, a, r.entry) // otherwise the next attempt asks this node
 		return
 	case !hasBegun && mayHaveHeader, isInvalid:
+		if isAnnounced {
+			deleteEntry()
+		}
 		return
 	}
 	if r.fromSender && hasFailed {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"signalbox.internal/node/internal/platform/record"
@@ -47,6 +48,7 @@ func (p *progress) requestEntries(next *header) (entries []odb.CursorEntry) {
 	if r == nil {
 		return nil
 	}
+	r.isAnnounced()                                          // that write must not follow this one
 	if next.Request != "" && next.Request != r.fingerprint { // the balancer's retry has an ID of its own
 		entries = append(entries, requestDeletion(next.Request, p.key))
 	}
@@ -60,6 +62,26 @@ func (p *progress) requestEntries(next *header) (entries []odb.CursorEntry) {
 		r.entry.Keys = r.writtenKeys()
 	}
 	return append(entries, entryOf(requestEntryID(r.fingerprint, p.key), r.entry))
+}
+
+// announceIfSlow stores the entry of a new run before its sender can give up, so that a retry on another node
+// finds it. Faster requests need no write.
+func (l *Ledger) announceIfSlow(ctx context.Context, a *attempt) (isAnnounced func() bool) {
+	entry, id, written := a.request.entry, requestEntryID(a.request.fingerprint, a.key), make(chan struct{})
+	timer := time.AfterFunc(senderPatience, func() {
+		defer close(written)
+		if !l.cfg.ODBDown() {
+			entry.Updated = l.cfg.Now()
+			_ = l.writeInGroup(ctx, progressCursor(a.integration), []odb.CursorEntry{entryOf(id, entry)}) // the first commit stores it too
+		}
+	})
+	return sync.OnceValue(func() bool {
+		if timer.Stop() {
+			return false
+		}
+		<-written
+		return true
+	})
 }
 
 // listRequests returns the entries of a fingerprint, oldest first. If there are none, that takes one short read.

@@ -29,6 +29,8 @@ type Record struct {
 
 	// Read is the position of its input among those of the integration. An earlier release does not set it.
 	Read time.Time `json:"read,omitzero"`
+	// Replayed is set if a replay has rejected it. The keys of all later input up to that time are known.
+	Replayed time.Time `json:"replayed,omitzero"`
 	// Origin distinguishes equal records of different runs that are not the same record.
 	Origin string `json:"origin,omitempty"`
 	// Held is set if its last resend was held back as outdated.
