@@ -6329,6 +6329,8 @@ export interface IntegrationRemoval {
   at: string;
   /** it was confirmed, but the run has not finished */
   confirmed?: boolean;
+  /** affected input was being delivered again, so no failed message belongs to it */
+  replay?: boolean;
   /** up to 5 of the absent keys; only from /todo/content, and unless the message settings hide content */
   examples?: string[];
 }
