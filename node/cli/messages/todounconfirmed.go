@@ -42,16 +42,14 @@ func affectedInputChoices(item todo.TodoItem) []choice {
 		choices = append(choices, choose(name+", "+screen.LocalTime(in.At)+screen.Pick(in.Affected, ", delivered by the other version", "")))
 	}
 	dismiss := suggest("integrations accept", item.Subject, q.ID)
-	isRestored := q.Reason == integrations.AffectedRestored
 	action := "to deliver this input again with the current version, only to these targets, and without overwriting newer values:"
 	switch {
+	case q.Inputs.Manual && q.Reason == integrations.AffectedRestored:
+		return append(choices, choose("if a wrong mapping was active, first deliver the current data, which all targets then receive; then dismiss the item:", dismiss))
 	case q.Inputs.Manual:
-		what := screen.Pick(isRestored, "the current data", "this input in the listed order")
-		return append(choices, choose("the node cannot deliver it again; deliver "+what+", which all targets then receive, and dismiss the item:", dismiss))
+		return append(choices, choose("the node cannot deliver it again; deliver this input in the listed order, which all targets then receive, and dismiss the item:", dismiss))
 	case q.Inputs.Source == integrations.SourceJob:
 		action = "to run the job with the current version:"
-	case isRestored:
-		action = "to deliver the newest files of the done folder again, only to these targets, and without overwriting newer values:"
 	}
 	return append(choices, choose(action, suggest("integrations redeliver", item.Subject, q.ID)), choose("if the targets are correct:", dismiss))
 }

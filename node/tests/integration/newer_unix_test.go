@@ -73,7 +73,7 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	sites[0].shopHas(shop, "A=2 B=1")
 
 	// The sender gives up on a request that waits for its turn, and sends a newer one to another node.
-	shop = deploy("abandoned")
+	shop = deploy("abandoned", shopLogs)
 	hasArrived, proceed = shop.hold(t, "B=1")
 	sender.Go(func() { sites[0].sendPrices(http.StatusOK, "B=1") })
 	testkit.Eventually(t, "the first node has the turn", hasArrived)
@@ -86,5 +86,9 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	})
 	fleet.Boxes[2].Thaw()
 	sites[2].deadLetter()
-	sites[0].shopHas(shop, "B=1 A=2")
+	sites[0].shopHas(shop, "B=1 +B=1 A=2 +A=2 +A=1")
+
+	// Its retry is the newest input, and delivers only the rest.
+	sites[1].sendPrices(http.StatusOK, "A=1")
+	sites[0].shopHas(shop, "B=1 +B=1 A=2 +A=2 +A=1 A=1")
 }

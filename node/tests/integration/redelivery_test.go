@@ -3,11 +3,9 @@ package integration_test
 import (
 	"net/http"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
@@ -94,6 +92,7 @@ func TestAffectedInputs(t *testing.T) {
 	s.sub("rejected before", undoneAfterRejection)
 	s.sub("rejected during", rejectedByReplay)
 	s.sub("resent", resentWithWrongMapping)
+	s.sub("failed", failedWithWrongMapping)
 	s.sub("corrected", correctedBeforeReplay)
 }
 
@@ -222,6 +221,21 @@ func resentWithWrongMapping(s *site) {
 	s.equal("to do", s.typed("todo"), "nothing to do\n")
 }
 
+func failedWithWrongMapping(s *site) {
+	shop := s.deployShop("undone-failed")
+	s.delivers("1.csv", "sku,price", "A=1 B=1")
+	undo := s.mapConstant("json.price")
+	shop.refuse("B=0", http.StatusInternalServerError)
+	s.drop("2.csv", "sku,price\nA,2\nB,2\n")
+	id := s.deadLetter()
+	undo()
+	s.becomes("the item lists the file", "true", func() (any, error) { return strings.Contains(s.affectedItem(), "2.csv"), nil })
+	shop.take()
+	s.resend(id, "")
+	s.shopHas(shop, "A=2 B=2")
+	s.becomes("the item after the resend", "", func() (any, error) { return s.affectedItem(), nil })
+}
+
 func correctedBeforeReplay(s *site) {
 	shop := s.deployShop("undone-corrected")
 	s.delivers("1.csv", "sku,price", "A=1 B=1")
@@ -309,9 +323,17 @@ func undoneMirror(s *site) {
 	s.typed(regexp.MustCompile(`integrations confirm \S+ [0-9a-f]+`).FindString(s.typed("todo")))
 	s.hasRows(db, mirroredRows, "1,6", "2,6")
 	s.equal("to do", s.typed("todo"), "nothing to do\n")
+
+	// The row of a rejected record retains the wrong value.
+	undo = s.mapConstant("qty")
+	s.delivers("7.csv", "sku,qty", "1=7 2=7")
+	undo()
+	s.delivers("8.csv", "sku,qty", "1=x 2=8")
+	s.followTodo("7.csv", "cannot deliver it again")
+	s.typed("messages discard " + s.deadLetter())
 }
 
-// The backup has an open item for an older file, and lacks both a later file and a wrong mapping.
+// The backup has an open item for an older file, which must not replace the later one that it lacks.
 func TestAffectedInputsAfterRestore(t *testing.T) {
 	t.Parallel()
 	feed := newSite(t)
@@ -332,39 +354,15 @@ func TestAffectedInputsAfterRestore(t *testing.T) {
 	feed.equal("items in the backup", feed.affectedItem() != "" && mirror.affectedItem() != "", true)
 
 	restore := feed.backUp()
-	feed.mapConstant("json.price")
-	mirror.mapConstant("qty")
 	both("3.csv", "1=3 2=3")
 	feed.must(feed.Stop())
 	restored, _ := restore(recovery.RestoreConfig{ReplaceCluster: true})
 	shop.take()
 	for _, s := range []*site{feed, mirror} {
 		restored.name = s.name
-		restored.must(os.CopyFS(filepath.Join(restored.Dir, "files", s.name, "done"), os.DirFS(filepath.Join(s.in, "done"))))
-		for _, name := range s.processed("*") {
-			copied := strings.Replace(name, feed.Dir, restored.Dir, 1)
-			restored.must(os.Chtimes(copied, time.Time{}, kittest.Must(os.Stat(name))(t).ModTime()))
-		}
-		restored.requireKnownOrder(filepath.Dir(strings.Replace(s.processed("3.csv")[0], feed.Dir, restored.Dir, 1)))
-		t.Log(restored.followTodo("backup"))
+		restored.equal("output", restored.followTodo("backup", "deliver the current data"), "dismissed the affected inputs of integration "+s.name)
 	}
-	restored.equal("accepted", shop.take(), "1=3 2=3 3=2")
+	restored.equal("accepted", shop.take(), "")
 	restored.hasRows(db, mirroredRows, "1,3", "2,3")
 	restored.equal("to do", restored.typed("todo"), "nothing to do\n")
-}
-
-// requireKnownOrder checks that nothing is replayed while a file that may be the newest is backdated or discarded.
-func (s *site) requireKnownOrder(doneDay string) {
-	s.t.Helper()
-	discardedDay := filepath.Join(doneDay, "..", "..", "discarded", filepath.Base(doneDay))
-	s.must(os.MkdirAll(discardedDay, 0o700))
-	for folder, modified := range map[string]time.Time{doneDay: time.Now().Add(-time.Hour), discardedDay: time.Now()} {
-		path := filepath.Join(folder, "4.csv")
-		s.must(os.WriteFile(path, nil, 0o600))
-		s.must(os.Chtimes(path, time.Time{}, modified))
-		if got := s.followTodo("backup"); !strings.Contains(got, "4.csv") {
-			s.t.Errorf("with %s, the command prints %s", path, got)
-		}
-		s.must(os.Remove(path))
-	}
 }

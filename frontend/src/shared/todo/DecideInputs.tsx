@@ -12,10 +12,9 @@ import type { Task } from './task'
 
 type Props = Extract<Task, { type: 'unconfirmedKeys' }> & { onClose: () => void }
 
-function helpOf({ verb, unconfirmed: { inputs, reason } }: Props): Key {
+function helpOf({ verb, unconfirmed: { inputs } }: Props): Key {
   if (verb === 'accept') return 'affected.accept.help'
-  if (inputs?.source === 'job') return 'affected.redeliver.job'
-  return reason === 'restored' ? 'affected.redeliver.restored' : 'affected.redeliver.help'
+  return inputs?.source === 'job' ? 'affected.redeliver.job' : 'affected.redeliver.help'
 }
 
 export function DecideInputs(props: Props): ReactNode {
@@ -25,7 +24,7 @@ export function DecideInputs(props: Props): ReactNode {
     mutationFn: () => api.decideUnconfirmedKeys(cluster.id, { name: integration, body: { id, action: verb } }, { headers: confirmed(cluster) }),
     onSuccess: ({ outcome, inputs = 0 }) => {
       if (outcome === 'running') notify(t('affected.running'))
-      if (outcome === 'done') notify(inputs > 0 ? t('affected.done', { n: inputs }) : t('affected.none'))
+      if (outcome === 'done') notify(t('affected.done', { n: inputs }))
       onClose()
     },
     onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id] }),

@@ -32,18 +32,13 @@ func subscriptionOf(spec *odb.ChannelSpec) connector.Subscription {
 // Processed lists at most limit files in the done folder that match a channel's pattern, newest first. Their
 // Name is the path at which the sender had put them. It changes nothing.
 func Processed(ctx context.Context, s System, spec *odb.ChannelSpec, limit int) ([]Info, error) {
-	return listArchive(ctx, s, spec, doneFolder, limit)
-}
-
-// listArchive is [Processed] for any folder that has one for each day.
-func listArchive(ctx context.Context, s System, spec *odb.ChannelSpec, archive string, limit int) ([]Info, error) {
 	p, err := newPoller(s, subscriptionOf(spec))
 	if err != nil {
 		return nil, err
 	}
-	days, err := s.List(ctx, archive)
+	days, err := s.List(ctx, doneFolder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, ErrIncomplete) {
-		return nil, fmt.Errorf("list folder %s: %w", archive, err)
+		return nil, fmt.Errorf("list folder %s: %w", doneFolder, err)
 	}
 	days = slices.DeleteFunc(days, func(day Info) bool {
 		_, err := time.Parse(time.DateOnly, day.Name)
@@ -52,7 +47,7 @@ func listArchive(ctx context.Context, s System, spec *odb.ChannelSpec, archive s
 	slices.SortFunc(days, func(x, y Info) int { return byName(y, x) })
 	var all []Info
 	for _, day := range days[:min(len(days), maxDoneFolders)] {
-		files, err := p.processedOn(ctx, path.Join(archive, day.Name))
+		files, err := p.processedOn(ctx, path.Join(doneFolder, day.Name))
 		if err != nil {
 			return nil, err
 		}

@@ -19,7 +19,7 @@ import (
 func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int, error) {
 	for _, channel := range q.integration.Channels {
 		if err := m.Snapshot().CheckResumed(channel.Kind, channel.Name); err != nil {
-			return 0, odb.Errorf(odb.Conflict, "deliver again the input of", q.integration.Name, "%v", err)
+			return 0, odb.Errorf(odb.Conflict, "deliver again the input of", q.integration.Name, "the cluster is paused after a restore; resume it first")
 		}
 	}
 	inputs := q.plan.inputs
@@ -32,9 +32,6 @@ func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int,
 			return 0, err
 		}
 		defer done.release()
-		if inputs, err = done.inputsOf(ctx, q); err != nil {
-			return 0, err
-		}
 		replay = func(in ledger.DeliveredInput, r resumable.Replay) error { return done.replay(ctx, m.Replayer, in, r) }
 	}
 	for i, in := range slices.Backward(inputs) {
@@ -50,7 +47,6 @@ func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int,
 		}
 	}
 	return len(inputs), m.Ledger.UpdateDeliveries(ctx, q.integration.Name, func(d *ledger.Deliveries) {
-		q.endRestore(d)
 		for _, in := range inputs {
 			d.Inputs = slices.DeleteFunc(d.Inputs, func(other ledger.DeliveredInput) bool { return other.Run == in.Run })
 			in.Targets, in.Accepted, in.Resent, in.Wrote = q.situation.keyed.Digests, nil, nil, true

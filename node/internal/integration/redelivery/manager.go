@@ -1,5 +1,6 @@
-// Package redelivery finds the input that an integration has delivered with another mapping, or before a restore, and
-// delivers it again to the targets with a key. The ledger stores the inputs, and enforces their order.
+// Package redelivery finds the input that an integration has delivered with another mapping, and delivers it again to
+// the targets with a key. After a restore, it only asks for the current data. The ledger stores the inputs, and
+// enforces their order.
 package redelivery
 
 import (

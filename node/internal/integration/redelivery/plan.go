@@ -43,7 +43,7 @@ func (s situation) isCurrent(in ledger.DeliveredInput) bool {
 
 func (s situation) isAffected(in ledger.DeliveredInput) bool {
 	hasOtherValues := in.Wrote && s.differs(in.Targets) || slices.ContainsFunc(in.Resent, s.differs)
-	return in.Done && hasOtherValues && s.differs(in.Accepted)
+	return hasOtherValues && s.differs(in.Accepted)
 }
 
 func (s situation) predatesRestore(in ledger.DeliveredInput) bool {
@@ -56,10 +56,15 @@ func (s situation) lacksInputs() bool {
 	return s.restoredAt.After(s.Restored) && s.restoredAt.After(s.Since) && existed
 }
 
+func (s situation) replacesEarlier(in ledger.DeliveredInput) bool {
+	retainsRows := in.Partial || in.Rejects && s.source != integrations.SourceJob
+	return s.isComplete() && in.Done && !retainsRows
+}
+
 // relevant omits the inputs that a complete one has replaced.
 func (s situation) relevant() []ledger.DeliveredInput {
 	for i, in := range slices.Backward(s.Inputs) {
-		if s.isComplete() && in.Done && !in.Partial {
+		if s.replacesEarlier(in) {
 			return s.Inputs[i:]
 		}
 	}
@@ -75,7 +80,9 @@ func (s situation) affected() (reason string, inputs []ledger.DeliveredInput) {
 	} else if s.source != integrations.SourceMessage {
 		reason, inputs = integrations.AffectedChanged, lastSeries(inputs)
 	}
-	oldest := slices.IndexFunc(inputs, s.isAffected)
+	oldest := slices.IndexFunc(inputs, func(in ledger.DeliveredInput) bool {
+		return s.isAffected(in) && (in.Done || reason == integrations.AffectedUndone) // an edit often precedes a resend
+	})
 	if reason == "" || oldest < 0 {
 		return "", nil
 	}
@@ -105,7 +112,7 @@ func (s situation) isRepaired() bool {
 	if !newest.Done || !s.isCurrent(newest) || s.isAffected(newest) || s.predatesRestore(newest) {
 		return false
 	}
-	return s.hasAllKeys || s.isComplete() && !newest.Partial
+	return s.hasAllKeys || s.replacesEarlier(newest)
 }
 
 func (s situation) plan() (p plan) {
@@ -134,13 +141,15 @@ func (s situation) isManual(p plan) bool {
 		return true
 	case s.source == integrations.SourceJob:
 		return false
+	case p.restored: // the backup lacks later inputs, their order, corrections and changes of the mapping
+		return true
 	case slices.ContainsFunc(p.inputs, func(in ledger.DeliveredInput) bool { return in.Corrected }):
 		return true
 	case s.source == integrations.SourceMessage:
-		return p.restored
+		return false
 	}
-	// A replay of a sample would remove rows.
-	return s.keyed.Mirrors && slices.ContainsFunc(p.inputs, func(in ledger.DeliveredInput) bool { return in.Partial })
+	// A replay of a sample would remove rows. One of a current file would reject the same records again.
+	return s.keyed.Mirrors && slices.ContainsFunc(p.inputs, func(in ledger.DeliveredInput) bool { return in.Partial || in.Rejects && s.isCurrent(in) })
 }
 
 func (s situation) question(p plan) integrations.UnconfirmedKeys {

@@ -32,6 +32,7 @@ type DeliveredInput struct {
 	Done    bool `json:"done,omitempty"`
 	Wrote   bool `json:"wrote,omitempty"`
 	Partial bool `json:"partial,omitempty"` // it has removed no rows from a mirrored table
+	Rejects bool `json:"rejects,omitempty"` // the keys of its rejected records retain their earlier values
 	Omitted int  `json:"omitted,omitempty"` // the inputs directly before it that are no longer listed
 }
 
@@ -53,7 +54,7 @@ func (a *attempt) deliveredInput(state string) *DeliveredInput {
 	}
 	return &DeliveredInput{
 		Run: a.ID, CID: a.origin.CID, File: a.file, Message: a.FileMessage, Age: a.read.UnixMicro(), Started: a.Started.UTC(),
-		Done: isDone, Wrote: wrote, Partial: a.notRemoved != nil, Corrected: a.isCorrected(),
+		Done: isDone, Wrote: wrote, Partial: a.notRemoved != nil, Rejects: a.Counts.Rejected > 0, Corrected: a.isCorrected(),
 	}
 }
 

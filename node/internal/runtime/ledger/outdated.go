@@ -47,6 +47,7 @@ func (a *attempt) newAge() int64 {
 // setAge determines the position of an attempt's input. Input that has failed without an age has a time instead.
 func (a *attempt) setAge() {
 	resend := a.control.Resend
+	mayBeSuperseded := a.turn.mayBeOvertaken() && a.request.isAbandoned() // its sender may have sent newer input since
 	switch {
 	case a.claim != nil:
 		a.read, a.isRepeated = cmp.Or(a.claim.Record.Read, a.claim.At), true
@@ -57,9 +58,9 @@ func (a *attempt) setAge() {
 	case resend != nil && !a.isRepeated:
 		a.Started = cmp.Or(resend.Failed, a.Started)
 		a.read, a.isRepeated = a.Started, true
-	case !a.isRepeated && a.turn.mayBeOvertaken() && a.request.isAbandoned(): // its sender may have sent newer input since
+	case !a.isRepeated && mayBeSuperseded:
 		a.Age, a.isRepeated = max(a.turn.known, 1), true
-	case !a.isRepeated:
+	case !a.isRepeated, a.request.isRenewed() && !mayBeSuperseded:
 		a.Age = a.newAge()
 	}
 	switch {
@@ -196,15 +197,14 @@ func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMes
 		}
 		out.Uncertain = last.UnixMicro() > own.micros
 	}
-	replayed := a.replayedThrough()
-	if a.control.Resend != nil && in.After == 0 && !out.Uncertain && replayed.IsZero() {
+	if a.control.Resend != nil && in.After == 0 && !out.Uncertain {
 		if out.Uncertain, err = l.predatesRestore(ctx, a.read); err != nil {
 			return nil, unavailable(err)
 		}
 	}
 	err = l.withWrites(ctx, a.integration, func(log *loadedWrites) {
 		isLater := func(key uint64) bool { return log.writes[key].compare(own) > 0 }
-		out.Uncertain = out.Uncertain || isLater(unknownKey) && log.writes[unknownKey].micros > replayed.UnixMicro()
+		out.Uncertain = out.Uncertain || isLater(unknownKey) && log.writes[unknownKey].micros > a.replayedThrough().UnixMicro()
 		isReplaced := isLater(keyDigest(in.Table, allKeys))
 		for i, key := range in.Keys {
 			wasSkipped := i < len(in.Claims) && a.memory != nil && slices.ContainsFunc(a.memory.KeysOf(in.Claims[i]), isLater)

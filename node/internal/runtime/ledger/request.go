@@ -40,6 +40,7 @@ type request struct {
 	entry      requestEntry
 	claimed    bool           // it continues the run of an earlier attempt
 	overtaken  bool           // later input has written keys of that run, so it starts again
+	renewed    bool           // later input may have done so, so the run continues as the newest
 	unanswered bool           // the sender has received no success
 	others     []requestEntry // of identical requests that are unanswered too
 }
@@ -54,6 +55,8 @@ func (r *request) isIdentified() bool { return r != nil && r.fromSender && r.has
 func (r *request) isAbandoned() bool { return r != nil && r.fromSender && !r.senderWaits() }
 
 func (r *request) isOvertaken() bool { return r != nil && r.overtaken }
+
+func (r *request) isRenewed() bool { return r != nil && r.renewed }
 
 // joinRequest gives the attempt at a synchronous request the run of the identical one that it repeats, if any.
 func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
@@ -140,8 +143,9 @@ func (l *Ledger) checkOvertaken(ctx context.Context, a *attempt) error {
 	}
 	err := l.withWrites(ctx, a.integration, func(log *loadedWrites) {
 		isLater := func(key uint64) bool { return log.writes[key].micros > r.entry.Age }
-		anyKey := len(r.entry.Keys) == 0 && log.latest > r.entry.Age
-		r.overtaken = r.entry.Age == 0 || anyKey || isLater(unknownKey) || slices.ContainsFunc(r.entry.Keys, isLater)
+		hasLaterInput := log.latest > r.entry.Age
+		r.overtaken = r.entry.Age == 0 || a.remembers && hasLaterInput || slices.ContainsFunc(r.entry.Keys, isLater)
+		r.renewed = !r.overtaken && (isLater(unknownKey) || len(r.entry.Keys) == 0 && hasLaterInput)
 	})
 	if err != nil {
 		return unavailable(err)

@@ -52,7 +52,7 @@ func (p *progress) requestEntries(next *header) (entries []odb.CursorEntry) {
 	if next.Request != "" && next.Request != r.fingerprint { // the balancer's retry has an ID of its own
 		entries = append(entries, requestDeletion(next.Request, p.key))
 	}
-	if next.Done && !r.unanswered {
+	if next.Done && !r.unanswered && !r.isAbandoned() {
 		next.Request = ""
 		return append(entries, requestDeletion(r.fingerprint, p.key))
 	}
