@@ -64,10 +64,10 @@ test.each([
 })
 
 test.each([
-  ['release', 'runtime/outcomes/claimdecision.go', 'node %s may still be running this call, and can complete it in the next %s; ', ['n2', '12s'], 'The node n2 may still complete this call. Wait 12s,'],
-  ['settle', 'traffic/mcp/claim.go', "the result violates the service's output type (%w), so the agent could not read it; ", ['/id: is required'], 'output: /id: is required.'],
+  ['release', 'node/internal/runtime/outcomes/claimdecision.go', 'node %s may still be running this call, and can complete it in the next %s; ', ['n2', '12s'], 'The node n2 may still complete this call. Wait 12s,'],
+  ['settle', 'node/internal/traffic/mcp/claim.go', "the result violates the service's output type (%w), so the agent could not read it; ", ['/id: is required'], 'output: /id: is required.'],
 ])('a rejected %s of a tool call is translated', (action, file, format, args, shown) => {
-  expect(readFileSync(`../node/internal/${file}`, 'utf8')).toContain(`"${format}`)
+  expect(readFileSync(`../${file}`, 'utf8')).toContain(`"${format}`)
   expect(phraseText(`${action} a/b: ${args.reduce((text, arg) => text.replace(/%[sw]/, arg), format)}advice`)).toContain(shown)
 })
 
