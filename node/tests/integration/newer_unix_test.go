@@ -18,7 +18,7 @@ import (
 func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 3, TestClocks: true})
+	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 3, ODB: "replicated", Fixed: true, TestClocks: true})
 	fleet.Boxes[1].SetClock(20 * time.Second)
 	var sites []*site
 	for _, b := range fleet.Boxes {

@@ -123,6 +123,7 @@ func (l *Ledger) commit(ctx context.Context, c *service.Call, args json.RawMessa
 		return nil, unavailable(err)
 	}
 	l.count(a, in)
+	a.noteWritten()
 	l.indexKeys(a, in)
 	if in.End != nil {
 		return nil, l.end(ctx, a, in.End)

@@ -42,7 +42,7 @@ type Deliveries struct {
 	Since    time.Time        `json:"since,omitzero"`    // the end of the last run of an earlier release
 	Restored time.Time        `json:"restored,omitzero"` // the restore for which the inputs were completed
 
-	// Through is the start of the latest run whose writes the list accounts for.
+	// Through is the time or age up to which the list accounts for all writes.
 	Through time.Time `json:"through,omitzero"`
 }
 
@@ -153,6 +153,7 @@ func (s *activity) addInputs(p *updates) {
 			continue
 		}
 		in := *u.input
+		s.Deliveries.Through = instant.Latest(s.Deliveries.Through, time.UnixMicro(in.Age).UTC())
 		if hasGap {
 			in.Omitted, hasGap = 1, false
 		}
@@ -202,7 +203,7 @@ func (l *Ledger) Deliveries(ctx context.Context) (map[string]Deliveries, error) 
 		d := s.deliveries()
 		for _, r := range s.Runs {
 			if r.State == integrations.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor { // its node has stopped
-				d.Through = instant.Latest(d.Through, r.Started)
+				d.Through = instant.Latest(d.Through, r.Updated)
 			}
 		}
 		byName[s.Name] = d

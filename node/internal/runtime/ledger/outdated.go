@@ -120,6 +120,14 @@ func (l *Ledger) endWrites(ctx context.Context, a *attempt) {
 	}
 }
 
+// noteWritten follows the counts of a commit. A record that changed has skipped is as new as one that is written.
+func (a *attempt) noteWritten() {
+	hasWritten := a.Counts.Written+a.Counts.Removed > 0 || a.remembers && a.Counts.Skipped > 0
+	if a.turn != nil && hasWritten {
+		a.turn.tenure.noteWritten(a.read.UnixMicro())
+	}
+}
+
 // positionOf returns the position of a record of the attempt's input.
 func (a *attempt) positionOf(line uint32) position {
 	if a.claim != nil {

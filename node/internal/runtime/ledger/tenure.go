@@ -21,7 +21,8 @@ const (
 // ageState is what the holders of an integration's lease pass on. An age orders inputs: the higher one is the newer. It
 // is the time in microseconds, unless that would not exceed all earlier ages.
 type ageState struct {
-	Highest int64 `json:"highest"` // no input has a higher age
+	Highest int64 `json:"highest"`           // no input has a higher age
+	Written int64 `json:"written,omitempty"` // the age of the newest input that has written records
 
 	// The other fields are set only during a tenure, so they show that its node has failed.
 	Opened   int64 `json:"opened,omitempty"`   // its new inputs have a higher age
@@ -38,6 +39,7 @@ type tenure struct {
 	mu         sync.Mutex
 	stored     ageState
 	last       int64 // the latest age that was given
+	written    int64 // see [ageState]
 	unresolved int64 // no input that may be attempted again has a higher age
 	watched    bool
 	renewed    time.Time // when it last stored the watch
@@ -51,11 +53,14 @@ func (l *Ledger) openTenure(ctx context.Context, integration string, held *lease
 		return nil, err
 	}
 	l.unloadWrites(integration)
-	t := &tenure{ledger: l, integration: integration, held: held, inherited: previous.Highest, last: previous.Highest, unresolved: previous.Highest}
+	t := &tenure{
+		ledger: l, integration: integration, held: held, inherited: previous.Highest, last: previous.Highest, unresolved: previous.Highest,
+		written: max(previous.Written, previous.Opened), // a failed holder may have written
+	}
 	if previous.Opened == 0 || l.hasOlderMember() {
 		return t, nil
 	}
-	err := l.storeWatch(ctx, integration, watchStart{gapLimit: previous.Opened, lost: previous.Buffered})
+	err := l.storeWatch(ctx, integration, watchStart{gapLimit: previous.Opened, written: t.written, lost: previous.Buffered})
 	return t, err
 }
 
@@ -108,6 +113,13 @@ func (t *tenure) prepareLog(ctx context.Context, age int64, isBulk bool) (watche
 	return true, t.store(ctx, next)
 }
 
+// noteWritten records that input of an age has written records.
+func (t *tenure) noteWritten(age int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.written = max(t.written, age)
+}
+
 // watch makes later runs log their keys, because an input may be attempted again.
 func (t *tenure) watch(ctx context.Context, age int64, start watchStart) error {
 	t.mu.Lock()
@@ -116,6 +128,7 @@ func (t *tenure) watch(ctx context.Context, age int64, start watchStart) error {
 	if t.watched && time.Since(t.renewed) < time.Minute { // pruning spares a recent watch
 		return nil
 	}
+	start.written = t.written
 	err := t.ledger.storeWatch(ctx, t.integration, start)
 	t.watched, t.lacksWatch = true, err != nil
 	if err == nil {
@@ -132,7 +145,7 @@ func (t *tenure) close(ctx context.Context) {
 		return
 	}
 	if err := errors.Join(t.check(), t.ledger.flushWritesOf(ctx, t.integration)); err == nil {
-		_ = t.store(ctx, ageState{Highest: t.last})
+		_ = t.store(ctx, ageState{Highest: t.last, Written: t.written})
 	}
 }
 

@@ -21,6 +21,20 @@ func TestAClockThatIsBehindGivesNoOlderAge(t *testing.T) {
 	r.wantOutdated("1", "{[1] false}", "a", "b")
 }
 
+// The list of runs dates the later file before the failure.
+func TestUnloggedWritesAreFoundByTheirAge(t *testing.T) {
+	r := newRig(t)
+	r.loadFile("1", "a")
+	failed := r.now
+	r.now = r.now.Add(-24 * time.Hour)
+	r.loadFile("2", "a")
+	r.ledger.releaseTurns()
+	r.restart()
+	if got := r.process("3", &resumable.Resend{Failed: failed}, ending{Error: new("held")}, "a"); !got.Uncertain {
+		t.Errorf("got %v; want a record that is possibly outdated", got)
+	}
+}
+
 // loseLease returns once the node knows that the lease of a running attempt has ended.
 func (r *rig) loseLease(c *service.Call) {
 	r.t.Helper()

@@ -25,6 +25,7 @@ type watchStart struct {
 	service   string
 	exceptRun string // its writes do not matter
 	gapLimit  int64  // no run with a higher age has written without a watch
+	written   int64  // see [ageState]; the list of runs can lack that run, and has the times of other clocks
 	lost      int64  // the highest age of a run whose logged keys may be lost, or 0
 }
 
@@ -55,7 +56,7 @@ func (l *Ledger) storeWatch(ctx context.Context, integration string, start watch
 	if !isActive {
 		unlogged := start.gapLimit
 		if last, _, err := l.lastWriter(ctx, integration, start.exceptRun); err == nil {
-			unlogged = min(unlogged, last.UnixMicro())
+			unlogged = min(unlogged, max(last.UnixMicro(), start.written))
 		}
 		gap = max(gap, unlogged)
 	}
