@@ -133,7 +133,7 @@ func (h *link) send(ctx context.Context, p plan) (a attempt) {
 	defer timeout.Stop()
 	var trace attemptTrace
 	defer func() {
-		a.sent = trace.sent.Load() && !errors.Is(a.err, errUnread)
+		a.sent = trace.seeOther || trace.sent.Load() && !errors.Is(a.err, errUnread)
 		if a.err != nil && ctx.Err() == nil && limited.Err() != nil {
 			a.err, a.stale = errTooSlow, false
 			h.transport.CloseIdleConnections() // what silenced this one may have silenced them
@@ -144,12 +144,16 @@ func (h *link) send(ctx context.Context, p plan) (a attempt) {
 		return attempt{err: err}
 	}
 	observeUpload(r, timeout)
-	answer, err := h.clientFor(p).Do(r)
+	answer, err := h.clientFor(p, &trace).Do(r)
 	if login, ok := errors.AsType[*connector.StepError](err); ok && login.Step == connector.StepLogin {
 		return attempt{err: h.credentialFailure(login)}
 	}
 	if err != nil {
-		return attempt{err: err, stale: trace.used.Load()}
+		a = attempt{err: err, stale: trace.used.Load()}
+		if trace.seeOther {
+			a.answer.Status = http.StatusSeeOther
+		}
+		return a
 	}
 	defer answer.Body.Close()
 	if answer.StatusCode == http.StatusProxyAuthRequired && h.spec.Proxy.URL != "" {
@@ -189,7 +193,7 @@ func (h *link) failure(ctx context.Context, a attempt, sent, nameStep bool) erro
 			return &connector.Seen{Down: true, Err: known}
 		}
 	}
-	if a.answer.Status != 0 { // only the body has failed
+	if a.answer.Status != 0 { // only the body, or the request for the result, has failed
 		details["response_status"] = a.answer.ownStatus()
 	}
 	var at string

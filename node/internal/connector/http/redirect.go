@@ -17,8 +17,11 @@ type redirect struct {
 }
 
 // clientFor returns the client for one attempt. Cookies always last through its redirects.
-func (h *link) clientFor(p plan) *http.Client {
+func (h *link) clientFor(p plan, trace *attemptTrace) *http.Client {
 	client := &http.Client{Transport: h.transport, Jar: p.cookies, CheckRedirect: func(next *http.Request, via []*http.Request) error {
+		if next.Response.StatusCode == http.StatusSeeOther && via[len(via)-1].Method == p.method {
+			trace.seeOther = true
+		}
 		return h.checkRedirect(p, next, via)
 	}}
 	if client.Jar == nil && h.spec.FollowRedirect {

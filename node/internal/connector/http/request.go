@@ -158,6 +158,8 @@ func setHeader(header http.Header, name, value string) error {
 type attemptTrace struct {
 	sent atomic.Bool // there was a connection to send it on
 	used atomic.Bool // and it was not a new one
+
+	seeOther bool // the status 303 has shown that the request was processed
 }
 
 // request makes the next attempt's request, which notes its trace.
