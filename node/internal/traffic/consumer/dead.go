@@ -160,6 +160,15 @@ func (cr *channelRunner) refreshDeadList(ctx context.Context, source connector.K
 	cr.dead, cr.remedy = found.dead, found.remedy
 }
 
+// currentDead returns the cached dead messages while the source is open. Otherwise the cache is not refreshed, and
+// another node can resolve them. The caller holds cr.mu.
+func (cr *channelRunner) currentDead() []connector.Failure {
+	if cr.sharedSource == nil {
+		return nil
+	}
+	return cr.dead
+}
+
 // requestDeadListRefresh makes pollDeadMessages list the source's dead messages again without waiting for its
 // timer.
 func (cr *channelRunner) requestDeadListRefresh() { signal(cr.deadListStale) }

@@ -265,7 +265,7 @@ func (cr *channelRunner) problemReasons() (all []string) {
 	if why, _ := cr.waitingReason(); why != "" {
 		all = append(all, why)
 	}
-	if n := len(cr.dead); n > 0 {
+	if n := len(cr.currentDead()); n > 0 {
 		newest := cr.dead[0] // viewers see problems, so its error is omitted
 		bound := ""
 		if n >= maxDeadListed {

@@ -65,7 +65,7 @@ func (m *Manager) Observe() []Observation {
 			o.SilentSince = cr.arrivals.silentSince.get()
 		}
 		cr.mu.Lock()
-		if o.Failure, o.Dead = cr.downReason, len(cr.dead); o.Dead > 0 {
+		if o.Failure, o.Dead = cr.downReason, len(cr.currentDead()); o.Dead > 0 {
 			o.DeadError = describeFailure(cr.dead[0])
 		}
 		o.NeedsODB = new(cr.blockedByODB())

@@ -65,6 +65,19 @@ func TestStopDuringResend(t *testing.T) {
 	})
 }
 
+// Another node can discard the file, so one that no longer reads the folder must not report it.
+func TestClosedSourceReportsNoFailedFile(t *testing.T) {
+	withDeadFile(t, func(t *testing.T, n *node, _ *service.Call) {
+		for _, want := range []int{0, 1} {
+			n.takes.Store(want > 0)
+			<-time.After(time.Minute) // fake time: the source closes or opens
+			if got := n.Observe()[0].Dead; got != want || len(n.Problems()) != want {
+				t.Errorf("got %d failed files and the problems %v, want %d", got, n.Problems(), want)
+			}
+		}
+	})
+}
+
 func TestDiscardSettlesFile(t *testing.T) {
 	withDeadFile(t, func(t *testing.T, n *node, c *service.Call) {
 		n.takes.Store(false)
