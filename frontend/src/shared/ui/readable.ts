@@ -12,14 +12,14 @@ const pages = new Map(Object.entries({
 }))
 
 /** A command with the word that introduces it, and the rest of its clause. */
-const command = /(?:\b(run|running|use|see|with|in|or|and|by|from):? )?\bsignalbox (\w+)((?:(?!\.(?:\s|$)|, )[^;)\n])*)/g
+const command = /(?:\b(run|runs|running|use|see|with|in|or|and|by|from):? )?\bsignalbox (\w+)((?:(?!\.(?:\s|$)|, )[^;)\n])*)/g
 
 function pageOf(verb: string, rest: string): string | undefined {
   const kind = ['list', 'set', 'create'].includes(verb) ? rest.trim().split(' ')[0] : undefined
   return optionalText(kind === undefined ? pages.get(verb) ?? '' : `kinds.many.${kind}`)
 }
 
-const introductions: Readonly<Record<string, string>> = { run: 'use', running: 'using', with: 'on', in: 'on' }
+const introductions: Readonly<Record<string, string>> = { run: 'use', runs: 'uses', running: 'using', with: 'on', in: 'on' }
 
 /** Removes the quotes around a command that a page replaces. */
 const withoutQuotes = (text: string): string => text.replace(/"(signalbox (\w+)([^"]*))"/g, (whole: string, line: string, verb: string, rest: string) => (pageOf(verb, rest) ? line : whole))

@@ -154,6 +154,16 @@ func TestListIsBoundedAndOrdered(t *testing.T) {
 	}
 }
 
+func TestPausedClusterIsFirst(t *testing.T) {
+	t.Parallel()
+	s := emptySources(t, nil)
+	s.ClusterPause = func() *api.ClusterPause { return &api.ClusterPause{Paused: true, Since: start.Add(time.Minute)} }
+	s.JoinRequests = constant([]odb.JoinRequest{{Name: "node-7", State: odb.JoinWaiting, Asked: start, Expires: start.Add(time.Hour)}}, nil)
+	if items := s.List(t.Context(), odb.Admin, content.Permission{}).Items; len(items) != 2 || items[0].Kind != todowire.KindPaused {
+		t.Errorf("got %+v, want the pause before the deadline", items)
+	}
+}
+
 func TestOldestApprovalIsListedAmongMany(t *testing.T) {
 	t.Parallel()
 	const total = 3 * maxRunsRead

@@ -48,10 +48,13 @@ func (l *listing) markStoppedQueues(items []todowire.TodoItem) {
 	}
 }
 
-// rank orders the items that hold up other messages before all others.
+// rank orders first the pause that other actions must wait for, and then the items that hold up other messages.
 func rank(item todowire.TodoItem) int {
-	if item.Reason == todowire.ReasonQueueStopped {
+	switch {
+	case item.Kind == todowire.KindPaused && item.Reason == todowire.PausedCluster:
 		return 0
+	case item.Reason == todowire.ReasonQueueStopped:
+		return 1
 	}
-	return 1
+	return 2
 }
