@@ -6509,8 +6509,8 @@ export interface IntegrationAffectedInputs {
   items: IntegrationAffectedInput[];
   /** at least this many further inputs are no longer listed */
   omitted?: number;
-  /** the node cannot deliver them again, so only accept applies */
-  manual?: boolean;
+  /** why the node cannot deliver them again, so that only accept applies. not_stored: the channel does not retain them; sources: the integration has several; effects: other effects would be repeated; corrected: a correction would be overwritten; partial: a file of a mirror has removed no rows; incomplete: records were rejected or discarded; queued: a queue has them; restored: the backup lacks later input */
+  manual?: string;
 }
 
 /** AffectedInput is a file, a message or the run of a job. */
@@ -6520,6 +6520,12 @@ export interface IntegrationAffectedInput {
   at: string;
   /** another version has delivered it */
   affected?: boolean;
+  /** an operator has corrected it or one of its records; the original still has the uncorrected values */
+  corrected?: boolean;
+  /** the number of its rejected records whose keys may retain wrong values, also after a discard */
+  rejected?: number;
+  /** it has failed, so any of its keys may retain a wrong value */
+  failed?: boolean;
 }
 
 /** UnconfirmedKeys asks whether an integration delivers records again, because targets may have other values. */
@@ -6528,7 +6534,7 @@ export interface IntegrationUnconfirmedKeys {
   id: string;
   /** the number of unconfirmed keys */
   keys: number;
-  /** changed: the targets now receive something else; restored: the keys are from an earlier state; resent: a resend has overwritten newer values; undone: the version that delivered the inputs was undone */
+  /** changed: the targets now receive something else; restored: the keys are from an earlier state; resent: a resend has overwritten newer values; undone: the version that delivered the inputs was undone; incomplete: a repair has not delivered all their records; queued: a repair has passed them to a queue, which can still reject records */
   reason: string;
   since?: string;
   /** those that get no unchanged record without a decision; with inputs, those that have a key */

@@ -2,6 +2,7 @@ package messages
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"signalbox.internal/node/cli/screen"
@@ -32,24 +33,65 @@ func affectedInputChoices(item todo.TodoItem) []choice {
 		integrations.AffectedUndone:   "a version that was undone has delivered input",
 		integrations.AffectedChanged:  "an earlier version has delivered the latest input",
 		integrations.AffectedRestored: "the backup does not show what was delivered after it, or by which version",
+
+		integrations.AffectedIncomplete: "the input was delivered again, but not all of its records",
+		integrations.AffectedQueued:     "the input was delivered again to a queue, whose receiver can still reject records",
 	}
 	choices := []choice{choose(cmp.Or(reasons[q.Reason], q.Reason) + "; these targets may have wrong values: " + strings.Join(q.Targets, ", "))}
 	if q.Inputs.Omitted > 0 {
 		choices = append(choices, choose("at least "+screen.Plural(q.Inputs.Omitted, "input")+" that the list omits"))
 	}
 	for _, in := range q.Inputs.Items {
-		name := cmp.Or(in.File, screen.Pick(q.Inputs.Source == integrations.SourceJob, "run ", "message ")+in.CID)
-		choices = append(choices, choose(name+", "+screen.LocalTime(in.At)+screen.Pick(in.Affected, ", delivered by the other version", "")))
+		choices = append(choices, choose(describeAffected(in, q.Inputs.Source)))
+	}
+	if slices.ContainsFunc(q.Inputs.Items, func(in integrations.AffectedInput) bool { return in.Rejected > 0 }) {
+		choices = append(choices, choose("correct or resend the rejected records; a discard leaves the wrong values"))
 	}
 	dismiss := suggest("integrations accept", item.Subject, q.ID)
+	if q.Inputs.Manual != "" {
+		return append(choices, manualChoices(q.Inputs, dismiss)...)
+	}
 	action := "to deliver this input again with the current version, only to these targets, and without overwriting newer values:"
-	switch {
-	case q.Inputs.Manual && q.Reason == integrations.AffectedRestored:
-		return append(choices, choose("if a wrong mapping was active, first deliver the current data, which all targets then receive; then dismiss the item:", dismiss))
-	case q.Inputs.Manual:
-		return append(choices, choose("the node cannot deliver it again; deliver this input in the listed order, which all targets then receive, and dismiss the item:", dismiss))
-	case q.Inputs.Source == integrations.SourceJob:
+	if q.Inputs.Source == integrations.SourceJob {
 		action = "to run the job with the current version:"
 	}
 	return append(choices, choose(action, suggest("integrations redeliver", item.Subject, q.ID)), choose("if the targets are correct:", dismiss))
+}
+
+func describeAffected(in integrations.AffectedInput, source string) string {
+	text := cmp.Or(in.File, screen.Pick(source == integrations.SourceJob, "run ", "message ")+in.CID) + ", " + screen.LocalTime(in.At)
+	text += screen.Pick(in.Affected, ", delivered by the other version", "")
+	text += screen.Pick(in.Corrected, ", corrected", "")
+	switch {
+	case in.Failed:
+		text += ", failed; any of its keys may retain a wrong value"
+	case in.Rejected > 0:
+		text += ", " + screen.Plural(in.Rejected, "rejected record") + " for which a wrong value may remain"
+	}
+	return text
+}
+
+func manualChoices(inputs *integrations.AffectedInputs, dismiss suggestion) (choices []choice) {
+	obstacles := map[string]string{
+		integrations.ManualNotStored: "the channel does not retain its input",
+		integrations.ManualSources:   "the integration has several channels or jobs",
+		integrations.ManualEffects:   "that would repeat other effects of the integration",
+		integrations.ManualCorrected: "that would overwrite a correction",
+		integrations.ManualPartial:   "a file has removed no rows from the mirrored table, and may be incomplete",
+	}
+	action := "deliver this input in the listed order, which all targets then receive, and dismiss the item:"
+	switch inputs.Manual {
+	case integrations.ManualRestored:
+		action = "if a wrong mapping was active, first deliver the current data, which all targets then receive; then dismiss the item:"
+	case integrations.ManualIncomplete:
+		action = "for failed or discarded records, have the sender deliver the current data, or correct the targets; then dismiss the item:"
+	case integrations.ManualQueued:
+		action = "wait until the queue is empty, and resend its failed messages; for discarded ones, have the sender deliver the current data; then dismiss the item:"
+	default:
+		choices = append(choices, choose("the node cannot deliver it again, because "+cmp.Or(obstacles[inputs.Manual], inputs.Manual)))
+	}
+	if slices.ContainsFunc(inputs.Items, func(in integrations.AffectedInput) bool { return in.Corrected }) {
+		choices = append(choices, choose("the corrected input still has its uncorrected values; apply the correction to it before you deliver it"))
+	}
+	return append(choices, choose(action, dismiss))
 }

@@ -44,6 +44,21 @@ func (s *site) followTodo(parts ...string) string {
 	return strings.TrimSpace(s.typed(command[1]))
 }
 
+// discard discards the only unresolved message or record.
+func (s *site) discard() {
+	s.t.Helper()
+	if got := s.typed("messages discard " + s.deadLetter()); !strings.Contains(got, "discarded") {
+		s.t.Fatalf("the discard prints %s", got)
+	}
+}
+
+// dismiss ends an item that has all parts, and offers nothing else.
+func (s *site) dismiss(parts ...string) {
+	s.t.Helper()
+	s.equal("output", s.followTodo(parts...), "dismissed the affected inputs of integration "+s.name)
+	s.equal("the dismissed item", s.affectedItem(), "")
+}
+
 // processed returns the paths of the files in the done folder that match a pattern.
 func (s *site) processed(pattern string) []string {
 	return testkit.Glob(s.t, s.in, "done/*/"+pattern)
@@ -94,6 +109,12 @@ func TestAffectedInputs(t *testing.T) {
 	s.sub("resent", resentWithWrongMapping)
 	s.sub("failed", failedWithWrongMapping)
 	s.sub("corrected", correctedBeforeReplay)
+	s.sub("failed and discarded", discardedWithWrongMapping)
+	s.sub("later file discarded", discardedBeforeReplay)
+	s.sub("only record rejected", onlyRecordRejectedByReplay)
+	s.sub("mirror rejects", mirrorRejectsInReplay)
+	s.sub("job rejects", jobRejectsInRepair)
+	s.sub("queue rejects", queueRejectsInRepair)
 }
 
 func undoneFeed(s *site) {
@@ -173,7 +194,7 @@ func undoneRequests(s *site) {
 	undo = s.mapConstant("json.price")
 	s.sendPrices(http.StatusOK, "A=4")
 	undo()
-	s.equal("without content", s.followTodo("cannot deliver it again"), "dismissed the affected inputs of integration undone-requests")
+	s.equal("without content", s.followTodo("cannot deliver it again, because the channel does not retain"), "dismissed the affected inputs of integration undone-requests")
 }
 
 // The log has not received the rejected record, so the repair must not resolve it.
@@ -201,9 +222,125 @@ func rejectedByReplay(s *site) {
 	shop.take()
 	shop.refuse("A=2", http.StatusUnprocessableEntity)
 	s.followTodo("1.csv", "2.csv")
+	s.equal("the item remains", strings.Contains(s.affectedItem(), "1 rejected record"), true)
 	shop.refuse("", 0)
 	s.resend(s.deadLetter(), "")
 	s.equal("accepted", shop.take(), "B=3 A=2")
+	s.equal("the item after the resend", s.affectedItem(), "")
+}
+
+func onlyRecordRejectedByReplay(s *site) {
+	shop := s.deployShop("undone-only", shopRemembers)
+	s.delivers("1.csv", "sku,price", "A=1 B=1")
+	undo := s.mapConstant("json.price")
+	s.delivers("2.csv", "sku,price", "B=2")
+	s.delivers("3.csv", "sku,price", "A=999")
+	undo()
+	shop.take()
+	shop.refuse("A=999", http.StatusUnprocessableEntity)
+	s.followTodo("2.csv", "3.csv")
+	s.equal("accepted", shop.take(), "B=2")
+	s.discard()
+	s.delivers("4.csv", "sku,price", "B=4")
+	if item := s.affectedItem(); !strings.Contains(item, "3.csv") || !strings.Contains(item, "1 rejected record") || strings.Contains(item, "2.csv") {
+		s.t.Errorf("after the discard, the item is %q", item)
+	}
+	s.delivers("5.csv", "sku,price", "A=5")
+	s.equal("the item after its key was written", s.affectedItem(), "")
+}
+
+// No record has reached all targets, but the shop has wrong values.
+func discardedWithWrongMapping(s *site) {
+	shop := s.deployShop("undone-discarded", shopLogs)
+	s.delivers("1.csv", "sku,price", "A=1 B=1")
+	undo := s.mapConstant("json.price")
+	shop.refuse("B=0", http.StatusInternalServerError)
+	s.drop("2.csv", "sku,price\nA,2\nB,2\n")
+	s.discard()
+	undo()
+	shop.take()
+	s.followTodo("undone", "2.csv")
+	s.equal("accepted", shop.take(), "")
+	s.dismiss("2.csv", "any of its keys", "have the sender deliver the current data")
+}
+
+func discardedBeforeReplay(s *site) {
+	shop := s.deployShop("undone-blocked", shopRemembers)
+	s.delivers("0.csv", "sku,price", "A=1 B=1")
+	undo := s.mapConstant("json.price")
+	s.delivers("1.csv", "sku,price", "A=2 B=2")
+	undo()
+	shop.refuse("C=3", http.StatusInternalServerError)
+	s.drop("2.csv", "sku,price\nA,3\nC,3\n")
+	s.deadLetter()
+	shop.refuse("", 0)
+	shop.take()
+	if got := s.followTodo("1.csv", "2.csv"); !strings.Contains(got, "resend or discard it") {
+		s.t.Errorf("before the discard, the command prints %s", got)
+	}
+	s.discard()
+	s.equal("output", s.followTodo("1.csv", "2.csv"), "delivered 1 input of integration undone-blocked again")
+	s.equal("accepted", shop.take(), "B=2")
+	s.dismiss("2.csv", "any of its keys")
+}
+
+func queueRejectsInRepair(s *site) {
+	shop := s.deployShop("undone-queued", shopQueues)
+	s.delivers("1.csv", "sku,price", "A=1")
+	undo := s.mapConstant("json.price")
+	s.delivers("2.csv", "sku,price", "A=2 B=2")
+	s.shopHas(shop, "A=1 A=0 B=0")
+	undo()
+	shop.take()
+	shop.refuse("A=2", http.StatusConflict)
+	s.followTodo("2.csv")
+	s.shopHas(shop, "B=2")
+	s.typed("messages discard " + s.failedIn("shop"))
+	s.dismiss("2.csv", "until the queue is empty")
+}
+
+func jobRejectsInRepair(s *site) {
+	db := s.useDatabase("sqlite")
+	s.exec(db, "create table goods (sku text, price text)", "insert into goods values ('A', '1'), ('B', '1')")
+	shop := s.deployShop("undone-goods", []string{
+		"channel: {", "job: {at: '2099-01-01 00:00'}\n  query: {connection: db, sql: 'select * from goods'} #", "format: csv", "",
+	})
+	run := func() {
+		s.typed("integrations run undone-goods")
+		s.done(2, 0, 0)
+	}
+	run()
+	undo := s.mapConstant("json.price")
+	run()
+	undo()
+	shop.refuse("A=1", http.StatusUnprocessableEntity)
+	s.followTodo("undone")
+	s.done(1, 0, 1)
+	s.typed("messages discard " + s.rejections()[0].ID)
+	s.equal("rejected records", len(s.rejections()), 0)
+	s.equal("the item remains", strings.Contains(s.affectedItem(), "1 rejected record"), true)
+	shop.refuse("", 0)
+	run()
+	s.equal("the item after a complete run", s.affectedItem(), "")
+}
+
+func mirrorRejectsInReplay(s *site) {
+	db := s.useDatabase("sqlite")
+	s.exec(db, "create table stock (sku text primary key, qty integer check (qty < 100))")
+	s.deployShop("undone-stock", []string{
+		"connection: NAME.api, http: {method: PUT, path: '/prices/{sku}'}", "connection: db, sql: {driver: sqlite, table: stock, mode: mirror, key: [sku]}",
+		"{to: params.sku, value: sku}, ", "", "json.sku", "sku", "json.price", "qty",
+	})
+	s.delivers("1.csv", "sku,price", "A=1 B=1")
+	undo := s.mapConstant("qty")
+	s.delivers("2.csv", "sku,price", "A=999 B=2")
+	undo()
+	s.followTodo("2.csv")
+	s.discard()
+	s.hasRows(db, "select * from stock order by sku", "A,0", "B,2")
+	s.equal("the item remains", strings.Contains(s.affectedItem(), "1 rejected record"), true)
+	s.delivers("3.csv", "sku,price", "A=3 B=3")
+	s.equal("the item after a complete run", s.affectedItem(), "")
 }
 
 func resentWithWrongMapping(s *site) {
@@ -245,7 +382,7 @@ func correctedBeforeReplay(s *site) {
 	undo()
 	s.resend(s.deadLetter(), `{"sku":"A","price":"25"}`)
 	shop.take()
-	s.followTodo("2.csv", "cannot deliver it again")
+	s.dismiss("2.csv", "because that would overwrite a correction", "still has its uncorrected values")
 	s.equal("accepted", shop.take(), "")
 }
 
@@ -329,8 +466,8 @@ func undoneMirror(s *site) {
 	s.delivers("7.csv", "sku,qty", "1=7 2=7")
 	undo()
 	s.delivers("8.csv", "sku,qty", "1=x 2=8")
-	s.followTodo("7.csv", "cannot deliver it again")
-	s.typed("messages discard " + s.deadLetter())
+	s.discard()
+	s.dismiss("7.csv", "8.csv", "1 rejected record", "have the sender deliver the current data")
 }
 
 // The backup has an open item for an older file, which must not replace the later one that it lacks.

@@ -32,13 +32,22 @@ func subscriptionOf(spec *odb.ChannelSpec) connector.Subscription {
 // Processed lists at most limit files in the done folder that match a channel's pattern, newest first. Their
 // Name is the path at which the sender had put them. It changes nothing.
 func Processed(ctx context.Context, s System, spec *odb.ChannelSpec, limit int) ([]Info, error) {
+	return archived(ctx, s, spec, doneFolder, limit)
+}
+
+// Discarded is like [Processed], for the failed files that an operator has discarded.
+func Discarded(ctx context.Context, s System, spec *odb.ChannelSpec, limit int) ([]Info, error) {
+	return archived(ctx, s, spec, discardedFolder, limit)
+}
+
+func archived(ctx context.Context, s System, spec *odb.ChannelSpec, folder string, limit int) ([]Info, error) {
 	p, err := newPoller(s, subscriptionOf(spec))
 	if err != nil {
 		return nil, err
 	}
-	days, err := s.List(ctx, doneFolder)
+	days, err := s.List(ctx, folder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, ErrIncomplete) {
-		return nil, fmt.Errorf("list folder %s: %w", doneFolder, err)
+		return nil, fmt.Errorf("list folder %s: %w", folder, err)
 	}
 	days = slices.DeleteFunc(days, func(day Info) bool {
 		_, err := time.Parse(time.DateOnly, day.Name)
@@ -47,7 +56,7 @@ func Processed(ctx context.Context, s System, spec *odb.ChannelSpec, limit int) 
 	slices.SortFunc(days, func(x, y Info) int { return byName(y, x) })
 	var all []Info
 	for _, day := range days[:min(len(days), maxDoneFolders)] {
-		files, err := p.processedOn(ctx, path.Join(doneFolder, day.Name))
+		files, err := p.processedOn(ctx, path.Join(folder, day.Name))
 		if err != nil {
 			return nil, err
 		}

@@ -13,6 +13,7 @@ type Keyed struct {
 	Digests []string // of the settings that decide what each receives; they are stored
 	Mirrors bool     // one of them is a mirrored table
 	Retains bool     // one of them retains the keys that a later input lacks
+	Queues  bool     // one of them has a queue of its own
 	Alone   bool     // an input can reach them without any other effect
 }
 
@@ -23,6 +24,7 @@ func KeyedTargets(m model.Model) (k Keyed) {
 			k.Names, k.Digests = append(k.Names, t.Name), append(k.Digests, digest(settingsOf(m, -1, i)))
 			isMirror := t.SQL != nil && t.SQL.Mode == "mirror"
 			k.Mirrors, k.Retains = k.Mirrors || isMirror, k.Retains || !isMirror
+			k.Queues = k.Queues || t.IsQueued()
 		}
 	}
 	k.Alone = canRepeatAlone(m, m.Steps) && !slices.ContainsFunc(m.Targets, func(t model.Target) bool { return t.Response != "" })

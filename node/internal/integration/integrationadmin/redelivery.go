@@ -19,8 +19,8 @@ func (h Handlers) decideInputs(c *endpoint.Call, name string, q *redelivery.Ques
 	switch {
 	case action == integrations.KeysAccept:
 		out.Outcome, err = integrations.InputsDismissed, h.Redelivery.Dismiss(c.Context(), q)
-	case q.Inputs.Manual:
-		err = endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s cannot deliver this input again; have its sender deliver it, and dismiss the item", name)
+	case q.Inputs.Manual != "":
+		err = endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s cannot deliver this input again; have its sender deliver the current data, and dismiss the item", name)
 	case q.Inputs.Source == integrations.SourceJob:
 		out.Outcome = integrations.RunRunning
 		_, err = h.runIntegration(c, wire.Name{Name: name})
@@ -40,7 +40,7 @@ func (h Handlers) continueRedelivery(c *endpoint.Call, name string) (out integra
 	if err != nil {
 		return out, err
 	}
-	if q == nil || q.Inputs.Manual {
+	if q == nil || q.Inputs.Manual != "" {
 		return out, endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s has no affected input that it can deliver again; decline the removal, and have the sender deliver the input", name)
 	}
 	decided, err := h.redeliver(c, q)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -14,8 +13,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Deliver replays the files or messages of a question, ends it, and returns their number. It starts with the newest, so
-// that an older one skips the keys of all later ones, and a failure leaves no older value.
+// Deliver replays the files or messages of a question, and returns their number. It starts with the newest, so that an
+// older one skips the keys of all later ones, and a failure leaves no older value. The question remains if a replay has
+// rejected records, if a file was discarded, or if a target has a queue.
 func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int, error) {
 	for _, channel := range q.integration.Channels {
 		if err := m.Snapshot().CheckResumed(channel.Kind, channel.Name); err != nil {
@@ -27,7 +27,7 @@ func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int,
 		return m.Replayer.ReplayMessage(ctx, q.integration.Services[0].Name, in.CID, account, r)
 	}
 	if q.Inputs.Source == integrations.SourceFile {
-		done, err := m.openDoneFolder(ctx, q.integration.Channels[0])
+		done, err := m.openDoneFolder(ctx, q.integration.Channels[0], inputs)
 		if err != nil {
 			return 0, err
 		}
@@ -35,31 +35,47 @@ func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int,
 		replay = func(in ledger.DeliveredInput, r resumable.Replay) error { return done.replay(ctx, m.Replayer, in, r) }
 	}
 	for i, in := range slices.Backward(inputs) {
-		err := errUnfinished
-		if in.Done {
-			err = replay(in, resumable.Replay{Age: in.Age, Through: q.situation.Through})
+		// Only a file outlasts its discard, and a mirror would take it for a complete input.
+		if !in.Done && (q.Inputs.Source != integrations.SourceFile || q.situation.keyed.Mirrors) {
+			return 0, incomplete(q, "%s has not completed, so older input could overwrite its values; resend it and try again. If it was discarded, %s", nameOf(in), askSender)
 		}
-		if err != nil {
-			return 0, incomplete(q, "%s was not delivered again: %v", nameOf(in), err)
-		}
-		if in.Omitted > 0 {
-			return 0, incomplete(q, "the newest %d inputs were delivered again, but those before %s are no longer listed", len(inputs)-i, nameOf(in))
+		switch err := replay(in, resumable.Replay{Run: in.Run, Age: in.Age, Through: q.situation.Through, OnlyKeys: !in.Done}); {
+		case errors.Is(err, errNotDiscarded):
+			return 0, incomplete(q, "%s was not delivered again: %v; resend or discard it and try again, or %s", nameOf(in), err, askSender)
+		case err != nil && !in.Done:
+			return 0, incomplete(q, "the keys of the discarded file %s cannot be read, so older input could overwrite them: %v; %s", nameOf(in), err, askSender)
+		case err != nil:
+			return 0, incomplete(q, "%s was not delivered again: %v; remove the cause and try again, or %s", nameOf(in), err, askSender)
+		case in.Omitted > 0:
+			return 0, incomplete(q, "the newest %d inputs were delivered again, but those before %s are no longer listed; %s", len(inputs)-i, nameOf(in), askSender)
 		}
 	}
-	return len(inputs), m.Ledger.UpdateDeliveries(ctx, q.integration.Name, func(d *ledger.Deliveries) {
-		for _, in := range inputs {
-			d.Inputs = slices.DeleteFunc(d.Inputs, func(other ledger.DeliveredInput) bool { return other.Run == in.Run })
-			in.Targets, in.Accepted, in.Resent, in.Wrote = q.situation.keyed.Digests, nil, nil, true
-			d.Add(in)
-		}
-	})
+	if err := m.Ledger.UpdateDeliveries(ctx, q.integration.Name, q.markReplayed); err != nil {
+		return 0, err
+	}
+	return len(slices.DeleteFunc(slices.Clone(inputs), isUnfinished)), nil
 }
 
-var errUnfinished = errors.New("its run has not completed")
+// markReplayed leaves the number of rejected records to the ledger, which learns it from each replay.
+func (q *Question) markReplayed(d *ledger.Deliveries) {
+	for _, planned := range q.plan.inputs {
+		i := slices.IndexFunc(d.Inputs, func(in ledger.DeliveredInput) bool { return in.Run == planned.Run })
+		if i < 0 || d.Inputs[i].Done != planned.Done {
+			continue
+		}
+		in := &d.Inputs[i]
+		in.Repairs = q.situation.isAffected(planned) || !in.Done // older input has skipped the keys of a discarded one
+		in.Targets, in.Accepted, in.Resent = q.situation.keyed.Digests, nil, nil
+		in.Wrote, in.Omitted, in.Queued = true, planned.Omitted, q.situation.keyed.Queues
+	}
+}
+
+func isUnfinished(in ledger.DeliveredInput) bool { return !in.Done }
+
+const askSender = "have the sender deliver the current data, and dismiss the item"
 
 func incomplete(q *Question, format string, args ...any) error {
-	return odb.Errorf(odb.Conflict, "deliver again the input of", q.integration.Name,
-		"%s; remove the cause and try again, or have the sender deliver the current data, and dismiss the item", fmt.Sprintf(format, args...))
+	return odb.Errorf(odb.Conflict, "deliver again the input of", q.integration.Name, format, args...)
 }
 
 func nameOf(in ledger.DeliveredInput) string {

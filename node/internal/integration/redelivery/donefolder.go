@@ -13,33 +13,44 @@ import (
 
 const maxListedFiles = 10_000
 
-// doneFolder has the processed files of a channel.
+var errNotDiscarded = errors.New("its run has not completed, and the discarded folder does not have it")
+
+// doneFolder has the processed and the discarded files of a channel.
 type doneFolder struct {
 	channel odb.Named[*odb.ChannelSpec]
 	system  file.System
 	release func()
-	files   []file.Info // newest first
+
+	done, discarded []file.Info // newest first
 }
 
-func (m Manager) openDoneFolder(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (*doneFolder, error) {
+func (m Manager) openDoneFolder(ctx context.Context, channel odb.Named[*odb.ChannelSpec], inputs []ledger.DeliveredInput) (*doneFolder, error) {
 	system, release, err := m.Files(channel.S.Connection)
 	if err != nil {
 		return nil, err
 	}
-	files, err := file.Processed(ctx, system, channel.S, maxListedFiles)
+	d := &doneFolder{channel: channel, system: system, release: release}
+	d.done, err = file.Processed(ctx, system, channel.S, maxListedFiles)
+	if err == nil && slices.ContainsFunc(inputs, isUnfinished) {
+		d.discarded, err = file.Discarded(ctx, system, channel.S, maxListedFiles)
+	}
 	if err != nil {
 		release()
 		return nil, odb.Errorf(odb.Unavailable, "list the processed files of channel", channel.Name, "%v", err)
 	}
-	return &doneFolder{channel, system, release, files}, nil
+	return d, nil
 }
 
 func (d *doneFolder) replay(ctx context.Context, replayer Replayer, in ledger.DeliveredInput, r resumable.Replay) error {
-	i := slices.IndexFunc(d.files, func(f file.Info) bool { return file.ProcessedID(d.channel.S, f) == in.Message })
-	if i < 0 {
-		return errors.New("the done folder does not have it")
+	files, errAbsent := d.done, errors.New("the done folder does not have it")
+	if !in.Done {
+		files, errAbsent = d.discarded, errNotDiscarded
 	}
-	delivery, err := file.Replay(ctx, d.system, d.channel.S, d.files[i])
+	i := slices.IndexFunc(files, func(f file.Info) bool { return file.ProcessedID(d.channel.S, f) == in.Message })
+	if i < 0 {
+		return errAbsent
+	}
+	delivery, err := file.Replay(ctx, d.system, d.channel.S, files[i])
 	if err != nil {
 		return err
 	}

@@ -82,7 +82,7 @@ func (m Manager) open(ctx context.Context) (open []Question, failure error) {
 	for _, in := range all {
 		service := in.Services[0].Definition
 		s := situation{Deliveries: deliveries[in.Name], keyed: in.Keyed, updated: service.Updated, restoredAt: restoredAt}
-		s.source, s.canReplay = sourceOf(m.Snapshot(), in)
+		s.source, s.obstacle = sourceOf(m.Snapshot(), in)
 		if in.Model.ChangedStep() != nil && s.plan().reason != "" {
 			s.hasAllKeys, err = m.Ledger.Memory().HasDeliveredAll(ctx, service)
 			failure = errors.Join(failure, err)
@@ -94,22 +94,33 @@ func (m Manager) open(ctx context.Context) (open []Question, failure error) {
 	return open, failure
 }
 
-func sourceOf(snap *odb.Snapshot, in *inventory.Integration) (source string, canReplay bool) {
-	isOnlyTrigger := len(in.Jobs)+len(in.Channels) == 1
+// sourceOf returns the values of [situation.source] and [situation.obstacle].
+func sourceOf(snap *odb.Snapshot, in *inventory.Integration) (source, obstacle string) {
+	source = integrations.SourceMessage
 	switch {
-	case len(in.Jobs) > 0: // its run is an ordinary one
-		repeatsNothing := len(in.Keyed.Names) == len(in.Model.Targets) || in.Model.ChangedStep() != nil
-		return integrations.SourceJob, isOnlyTrigger && in.Keyed.Alone && repeatsNothing
+	case len(in.Jobs) > 0:
+		source = integrations.SourceJob
 	case len(in.Channels) > 0 && in.Channels[0].S.Transport == "file":
-		spec := in.Channels[0].S.File
-		return integrations.SourceFile, isOnlyTrigger && in.Keyed.Alone && spec.After == "move" && spec.Batch == 0
+		source = integrations.SourceFile
 	}
-	lacksContent := func(channel odb.Named[*odb.ChannelSpec]) bool { return !storesContent(snap, channel.S) }
-	return integrations.SourceMessage, in.Keyed.Alone && !slices.ContainsFunc(in.Channels, lacksContent)
+	repeatsOtherTargets := len(in.Keyed.Names) < len(in.Model.Targets) && in.Model.ChangedStep() == nil
+	lacksContent := func(channel odb.Named[*odb.ChannelSpec]) bool { return !storesInput(snap, channel.S, source) }
+	switch {
+	case source != integrations.SourceMessage && len(in.Jobs)+len(in.Channels) > 1:
+		obstacle = integrations.ManualSources
+	case !in.Keyed.Alone, source == integrations.SourceJob && repeatsOtherTargets: // the run of a job is an ordinary one
+		obstacle = integrations.ManualEffects
+	case slices.ContainsFunc(in.Channels, lacksContent):
+		obstacle = integrations.ManualNotStored
+	}
+	return source, obstacle
 }
 
-// storesContent reports whether the message log has the input of a channel's successful messages.
-func storesContent(snap *odb.Snapshot, channel *odb.ChannelSpec) bool {
+// storesInput reports whether the done folder or the message log has the input of a channel's successful messages.
+func storesInput(snap *odb.Snapshot, channel *odb.ChannelSpec, source string) bool {
+	if source == integrations.SourceFile {
+		return channel.File.After == "move" && channel.File.Batch == 0
+	}
 	setting := channel.Messages.Content
 	if setting == "monitoring" {
 		setting = odb.MonitoringOf(snap).Messages.Content
@@ -122,7 +133,7 @@ func (m Manager) Dismiss(ctx context.Context, q *Question) error {
 	return m.Ledger.UpdateDeliveries(ctx, q.integration.Name, func(d *ledger.Deliveries) {
 		q.endRestore(d)
 		for i := range d.Inputs {
-			d.Inputs[i].Accepted = q.situation.keyed.Digests
+			d.Inputs[i].Accepted, d.Inputs[i].Repairs = q.situation.keyed.Digests, false
 		}
 	})
 }

@@ -16,7 +16,7 @@ type situation struct {
 	ledger.Deliveries
 	keyed      fingerprint.Keyed
 	source     string    // as in [integrations.AffectedInputs.Source]
-	canReplay  bool      // the node can deliver the source's input again
+	obstacle   string    // why the node can deliver no input of the source again, as in [integrations.AffectedInputs.Manual]
 	updated    time.Time // when the integration was last changed
 	restoredAt time.Time
 	hasAllKeys bool // the step changed has delivered each of its keys since the last change or restore
@@ -42,6 +42,10 @@ func (s situation) isCurrent(in ledger.DeliveredInput) bool {
 }
 
 func (s situation) isAffected(in ledger.DeliveredInput) bool {
+	return s.hasOtherVersion(in) || in.IsUnrepaired()
+}
+
+func (s situation) hasOtherVersion(in ledger.DeliveredInput) bool {
 	hasOtherValues := in.Wrote && s.differs(in.Targets) || slices.ContainsFunc(in.Resent, s.differs)
 	return hasOtherValues && s.differs(in.Accepted)
 }
@@ -57,7 +61,8 @@ func (s situation) lacksInputs() bool {
 }
 
 func (s situation) replacesEarlier(in ledger.DeliveredInput) bool {
-	retainsRows := in.Partial || in.Rejects && s.source != integrations.SourceJob
+	isRunOfOtherVersion := s.source == integrations.SourceJob && !s.isCurrent(in) // a repair starts a new run
+	retainsRows := in.Partial || in.Rejected > 0 && !isRunOfOtherVersion
 	return s.isComplete() && in.Done && !retainsRows
 }
 
@@ -71,9 +76,26 @@ func (s situation) relevant() []ledger.DeliveredInput {
 	return s.Inputs
 }
 
-// affected returns the reason and the inputs without regard to a restore. A version counts as undone if the current one
-// has preceded it. After any other change, the next input ends the question, so that an ordinary edit leaves none.
+// affected returns the reason and the inputs without regard to a restore. Unrepaired input outlasts any change.
 func (s situation) affected() (reason string, inputs []ledger.DeliveredInput) {
+	reason, inputs = s.ofOtherVersions()
+	relevant := s.relevant()
+	if i := slices.IndexFunc(relevant, ledger.DeliveredInput.IsUnrepaired); i >= 0 && len(relevant)-i > len(inputs) {
+		inputs = slices.Clone(relevant[i:])
+		inputs[0].Omitted = 0
+	}
+	switch {
+	case reason != "", len(inputs) == 0:
+		return reason, inputs
+	case slices.ContainsFunc(inputs, ledger.DeliveredInput.LacksRecords):
+		return integrations.AffectedIncomplete, inputs
+	}
+	return integrations.AffectedQueued, inputs
+}
+
+// ofOtherVersions counts a version as undone if the current one has preceded it. After any other change, the next input
+// ends the question, so that an ordinary edit leaves none.
+func (s situation) ofOtherVersions() (reason string, inputs []ledger.DeliveredInput) {
 	inputs = s.relevant()
 	if first := slices.IndexFunc(s.Inputs, s.isCurrent); first >= 0 {
 		reason, inputs = integrations.AffectedUndone, s.Inputs[max(first, len(s.Inputs)-len(inputs)):]
@@ -81,7 +103,7 @@ func (s situation) affected() (reason string, inputs []ledger.DeliveredInput) {
 		reason, inputs = integrations.AffectedChanged, lastSeries(inputs)
 	}
 	oldest := slices.IndexFunc(inputs, func(in ledger.DeliveredInput) bool {
-		return s.isAffected(in) && (in.Done || reason == integrations.AffectedUndone) // an edit often precedes a resend
+		return s.hasOtherVersion(in) && (in.Done || reason == integrations.AffectedUndone) // an edit often precedes a resend
 	})
 	if reason == "" || oldest < 0 {
 		return "", nil
@@ -125,7 +147,7 @@ func (s situation) plan() (p plan) {
 	}
 	p.restored = slices.ContainsFunc(p.inputs, s.predatesRestore)
 	isReplaced := s.isComplete() && slices.ContainsFunc(s.relevant(), func(in ledger.DeliveredInput) bool { return in.Done && !s.predatesRestore(in) })
-	if !p.restored && !isReplaced && s.canReplay && s.source != integrations.SourceMessage {
+	if !p.restored && !isReplaced && s.obstacle == "" && s.source != integrations.SourceMessage {
 		p.restored, p.inputs = true, slices.DeleteFunc(slices.Clone(s.Inputs), s.predatesRestore)
 	}
 	if p.restored {
@@ -134,29 +156,47 @@ func (s situation) plan() (p plan) {
 	return p
 }
 
-// isManual reports whether only the input's sender can carry out a plan.
-func (s situation) isManual(p plan) bool {
+// retainsValues reports whether an input has records that a repair needs, but that were not delivered.
+func (s situation) retainsValues(in ledger.DeliveredInput) bool {
+	needsAllRecords := s.keyed.Mirrors || s.source == integrations.SourceJob
+	return in.LacksRecords() || needsAllRecords && in.Rejected > 0 && s.isCurrent(in)
+}
+
+// whyManual returns why only the input's sender can carry out a plan, or "".
+func (s situation) whyManual(p plan) string {
+	has := func(test func(ledger.DeliveredInput) bool) bool { return slices.ContainsFunc(p.inputs, test) }
 	switch {
-	case !s.canReplay:
-		return true
-	case s.source == integrations.SourceJob:
-		return false
+	case s.source == integrations.SourceJob && s.obstacle == "":
+		return ""
 	case p.restored: // the backup lacks later inputs, their order, corrections and changes of the mapping
-		return true
-	case slices.ContainsFunc(p.inputs, func(in ledger.DeliveredInput) bool { return in.Corrected }):
-		return true
-	case s.source == integrations.SourceMessage:
-		return false
+		return integrations.ManualRestored
+	case p.reason == integrations.AffectedIncomplete:
+		return integrations.ManualIncomplete
+	case p.reason == integrations.AffectedQueued:
+		return integrations.ManualQueued
+	case s.obstacle != "":
+		return s.obstacle
+	case has(func(in ledger.DeliveredInput) bool { return in.Corrected }):
+		return integrations.ManualCorrected
+	case s.source == integrations.SourceMessage || !s.keyed.Mirrors:
+		return ""
+	case has(func(in ledger.DeliveredInput) bool { return in.Partial }): // a replay of a sample would remove rows
+		return integrations.ManualPartial
+	case has(func(in ledger.DeliveredInput) bool { return in.Rejected > 0 && s.isCurrent(in) }): // it would reject them again
+		return integrations.ManualIncomplete
 	}
-	// A replay of a sample would remove rows. One of a current file would reject the same records again.
-	return s.keyed.Mirrors && slices.ContainsFunc(p.inputs, func(in ledger.DeliveredInput) bool { return in.Partial || in.Rejects && s.isCurrent(in) })
+	return ""
 }
 
 func (s situation) question(p plan) integrations.UnconfirmedKeys {
-	affected := &integrations.AffectedInputs{Source: s.source, Manual: s.isManual(p), Items: []integrations.AffectedInput{}}
+	affected := &integrations.AffectedInputs{Source: s.source, Manual: s.whyManual(p), Items: []integrations.AffectedInput{}}
 	for _, in := range p.inputs {
 		affected.Omitted += in.Omitted
-		affected.Items = append(affected.Items, integrations.AffectedInput{File: in.File, CID: in.CID, At: in.Started, Affected: s.isAffected(in)})
+		item := integrations.AffectedInput{File: in.File, CID: in.CID, At: in.Started, Affected: s.hasOtherVersion(in), Corrected: in.Corrected}
+		if s.retainsValues(in) {
+			item.Rejected, item.Failed = in.Rejected, !in.Done
+		}
+		affected.Items = append(affected.Items, item)
 	}
 	q := integrations.UnconfirmedKeys{Reason: p.reason, Since: s.updated, Targets: s.keyed.Names, Inputs: affected}
 	if p.restored {

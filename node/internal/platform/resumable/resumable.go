@@ -55,8 +55,13 @@ type Resend struct {
 
 // Replay makes an integration deliver a completed input only to its targets with a key, and skip the keys of later input.
 type Replay struct {
+	Run     string    `json:"run"`     // that has processed the input
 	Age     int64     `json:"age"`     // of the input, in microseconds
 	Through time.Time `json:"through"` // the later inputs that started until then have been replayed
+
+	// OnlyKeys is for a discarded input, which may have written any of its keys. It delivers and rejects nothing, and
+	// makes older input skip them all.
+	OnlyKeys bool `json:"only_keys,omitempty"`
 }
 
 type contextKey struct{ root *service.Call }

@@ -60,7 +60,7 @@ type update struct {
 	version string              // of the service
 
 	input    *DeliveredInput // can be nil
-	isReplay bool
+	replayOf string          // the run whose input it delivers again, if any
 }
 
 // updates is what this node has yet to add to an activity.
@@ -92,7 +92,7 @@ func (p *updates) add(u update) {
 		if u.input == nil && earlier.input != nil {
 			u.input, u.version = earlier.input, earlier.version
 		}
-		u.isReplay = u.isReplay || earlier.isReplay
+		u.replayOf = cmp.Or(u.replayOf, earlier.replayOf)
 		u.Resent = sum(u.Resent, earlier.Resent, 1)
 		if earlier.State != "" {
 			u.counted = earlier.counted
@@ -175,7 +175,7 @@ func (l *Ledger) publish(a *attempt, state, failure string) {
 		Counts: a.Counts, Error: failure, Invalid: a.invalid, Missing: a.missing, NotRemoved: a.notRemoved,
 	}
 	l.updatesOf(a.generation).add(update{
-		listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version, input: a.deliveredInput(state), isReplay: a.replay() != nil,
+		listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version, input: a.deliveredInput(state), replayOf: a.replayOf(),
 	})
 	if a.Bulk && state != integrations.RunRunning {
 		l.flushSoon()

@@ -32,9 +32,19 @@ type DeliveredInput struct {
 	Done    bool `json:"done,omitempty"`
 	Wrote   bool `json:"wrote,omitempty"`
 	Partial bool `json:"partial,omitempty"` // it has removed no rows from a mirrored table
-	Rejects bool `json:"rejects,omitempty"` // the keys of its rejected records retain their earlier values
 	Omitted int  `json:"omitted,omitempty"` // the inputs directly before it that are no longer listed
+
+	Replay   string `json:"replay,omitempty"`   // the run of its latest completed replay
+	Rejected int64  `json:"rejected,omitempty"` // the records that Replay, or else Run, has rejected, and that no resend has delivered
+	Repairs  bool   `json:"repairs,omitempty"`  // a repair has relied on it to replace the values of another version
+	Queued   bool   `json:"queued,omitempty"`   // that repair has only reached the queue of a target, which can still reject records
 }
+
+// IsUnrepaired reports whether a repair may have left some of the input's keys as they were.
+func (in DeliveredInput) IsUnrepaired() bool { return in.LacksRecords() || in.Repairs && in.Queued }
+
+// LacksRecords reports whether a repair has not delivered all of the input's records.
+func (in DeliveredInput) LacksRecords() bool { return in.Repairs && (in.Rejected > 0 || !in.Done) }
 
 // Deliveries lists the latest inputs of an integration.
 type Deliveries struct {
@@ -48,13 +58,14 @@ type Deliveries struct {
 
 // deliveredInput returns nil unless an attempt has something to add to [Deliveries].
 func (a *attempt) deliveredInput(state string) *DeliveredInput {
-	isDone, wrote := state == integrations.RunDone, a.Counts.Written+a.Counts.Removed > 0
+	isDone := state == integrations.RunDone
+	wrote := a.Counts.Written+a.Counts.Removed > 0 || a.Reached > 0 // a record counts only once all targets have it
 	if a.turn == nil || a.replay() != nil || !isDone && !wrote {
 		return nil
 	}
 	return &DeliveredInput{
 		Run: a.ID, CID: a.origin.CID, File: a.file, Message: a.FileMessage, Age: a.read.UnixMicro(), Started: a.Started.UTC(),
-		Done: isDone, Wrote: wrote, Partial: a.notRemoved != nil, Rejects: a.Counts.Rejected > 0, Corrected: a.isCorrected(),
+		Done: isDone, Wrote: wrote, Partial: a.notRemoved != nil, Rejected: a.Counts.Rejected, Corrected: a.isCorrected(),
 	}
 }
 
@@ -144,29 +155,44 @@ func (s *activity) deliveries() Deliveries {
 func (s *activity) addInputs(p *updates) {
 	hasGap := !p.droppedAt.IsZero()
 	for _, u := range p.list {
-		if u.input == nil && !u.isReplay {
-			continue
+		if u.input != nil || u.replayOf != "" {
+			s.Deliveries = s.deliveries()
+			s.Deliveries.Through = instant.Latest(s.Deliveries.Through, u.Started)
 		}
-		s.Deliveries = s.deliveries()
-		s.Deliveries.Through = instant.Latest(s.Deliveries.Through, u.Started)
-		if u.input == nil {
-			continue
+		if u.input != nil {
+			in := *u.input
+			s.Deliveries.Through = instant.Latest(s.Deliveries.Through, time.UnixMicro(in.Age).UTC())
+			if hasGap {
+				in.Omitted, hasGap = 1, false
+			}
+			s.Deliveries.add(in)
 		}
-		in := *u.input
-		s.Deliveries.Through = instant.Latest(s.Deliveries.Through, time.UnixMicro(in.Age).UTC())
-		if hasGap {
-			in.Omitted, hasGap = 1, false
-		}
-		s.Deliveries.Add(in)
+		s.Deliveries.countRejected(u)
 	}
 	for r, targets := range p.resends {
 		s.Deliveries.addResend(r, targets)
 	}
 }
 
-// Add inserts an input, or replaces that of its run. If the list is full, it retains the last input of each series with
-// equal targets.
-func (d *Deliveries) Add(in DeliveredInput) {
+// countRejected applies a completed replay, and the resends of rejected records. A discard changes nothing.
+func (d *Deliveries) countRejected(u update) {
+	if u.replayOf == "" && u.Resent.Rejected == 0 {
+		return
+	}
+	for i := range d.Inputs {
+		in := &d.Inputs[i]
+		if in.Run == u.replayOf && u.State == integrations.RunDone {
+			in.Replay, in.Rejected = u.ID, u.Counts.Rejected
+		}
+		if cmp.Or(in.Replay, in.Run) == u.ID {
+			in.Rejected = max(in.Rejected+u.Resent.Rejected, 0)
+		}
+	}
+}
+
+// add inserts an input, or replaces that of its run. If the list is full, it retains the unrepaired inputs, and the last
+// one of each series with equal targets.
+func (d *Deliveries) add(in DeliveredInput) {
 	if i := slices.IndexFunc(d.Inputs, func(other DeliveredInput) bool { return other.Run == in.Run }); i >= 0 {
 		earlier := d.Inputs[i]
 		if earlier.Done { // a redelivery writes nothing
@@ -183,7 +209,7 @@ func (d *Deliveries) Add(in DeliveredInput) {
 	}
 	oldest := 0
 	for i := range maxInputs {
-		if slices.Equal(d.Inputs[i].Targets, d.Inputs[i+1].Targets) {
+		if slices.Equal(d.Inputs[i].Targets, d.Inputs[i+1].Targets) && !d.Inputs[i].IsUnrepaired() {
 			oldest = i
 			break
 		}

@@ -101,6 +101,9 @@ func (l *Ledger) describe(a *attempt, r rejection) *deadletter.Record {
 
 // reject adds the rejections of a commit to the unsaved progress.
 func (l *Ledger) reject(ctx context.Context, a *attempt, in commitArgs) error {
+	if a.onlyLogsKeys() {
+		return nil
+	}
 	for _, id := range in.Retained {
 		a.met[a.letterMark(id)] = true
 	}

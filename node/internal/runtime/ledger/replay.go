@@ -22,6 +22,17 @@ func (a *attempt) replay() *resumable.Replay {
 	return a.control.Resend.Replay
 }
 
+// replayOf returns the run whose input the attempt delivers again, or "".
+func (a *attempt) replayOf() string {
+	if a.replay() == nil {
+		return ""
+	}
+	return a.replay().Run
+}
+
+// onlyLogsKeys reports whether the attempt replays a discarded input.
+func (a *attempt) onlyLogsKeys() bool { return a.replay() != nil && a.replay().OnlyKeys }
+
 // replayedThrough returns the time up to which replays have logged the keys of the input after the attempt's own.
 // It is zero unless the attempt is a replay, or resends a record that one has rejected.
 func (a *attempt) replayedThrough() time.Time {
@@ -54,7 +65,7 @@ func (l *Ledger) outdatedInReplay(ctx context.Context, a *attempt, in tableKeys)
 		isKnown = a.watched && (isReplayed || !isLater(unknownKey))
 		isReplaced := isLater(keyDigest(in.Table, allKeys))
 		for i, key := range in.Keys {
-			if isReplaced || isLater(keyDigest(in.Table, key)) {
+			if a.onlyLogsKeys() || isReplaced || isLater(keyDigest(in.Table, key)) {
 				out.Indexes = append(out.Indexes, i)
 			}
 		}
@@ -64,6 +75,13 @@ func (l *Ledger) outdatedInReplay(ctx context.Context, a *attempt, in tableKeys)
 	}
 	if !isKnown {
 		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "it could overwrite later input, whose keys are not known")
+	}
+	if a.onlyLogsKeys() {
+		written := writes{}
+		for _, key := range in.Keys {
+			written.add(keyDigest(in.Table, key), a.positionOf(0))
+		}
+		l.log(ctx, a, written)
 	}
 	return out, nil
 }

@@ -78,6 +78,11 @@ export class Account {
     this.progress.account = undefined;
   }
 
+  /** Lists rejections even if no record is valid, because a failed replay stops that of older input. */
+  listAlways(): void {
+    this.anyValid = true;
+  }
+
   get hasKeys(): boolean {
     return this.readers.length > 0;
   }

@@ -94,6 +94,7 @@ class Attempt implements ItemDetails {
     this.strict = integration.onInvalid === "fail" || senderWaits || info.resend !== undefined;
     this.progress = new Progress(begun);
     this.account = new Account(integration, plan, this.progress, this, originOf(info, integration));
+    if (begun.replay && !info.mirrors) this.account.listAlways(); // a mirror must not remove rows without a valid record
     this.writeLog = new WriteLog(begun, this.progress);
     this.outdated = begun.replay ? undefined : begun.outdated && new OutdatedRecords(begun, integration, this.progress);
     this.mayRepeat = begun.open === true;
