@@ -32,7 +32,7 @@ func affectedInputChoices(item todo.TodoItem) []choice {
 	reasons := map[string]string{
 		integrations.AffectedUndone:   "a version that was undone has delivered input",
 		integrations.AffectedChanged:  "an earlier version has delivered the latest input",
-		integrations.AffectedRestored: "the backup does not show what was delivered after it, or by which version",
+		integrations.AffectedRestored: "the backup does not show what was delivered after it, or by which version; the restored version may be one that was changed or undone since, so check its mapping first",
 
 		integrations.AffectedIncomplete: "the input was delivered again, but not all of its records",
 		integrations.AffectedQueued:     "the input was delivered again to a queue, whose receiver can still reject records",

@@ -91,7 +91,7 @@ export const memory = {
   'todo.help.affected_inputs.changed': 'Die Zuordnung hat sich seit der letzten Eingabe geändert. Wenn die Ziele die neuen Werte sofort brauchen, stellen Sie diese Eingabe erneut zu. Sonst endet der Eintrag mit der nächsten Eingabe.',
   'todo.help.affected_inputs.incomplete': 'Die Eingaben wurden erneut zugestellt, aber nicht alle ihre Datensätze.',
   'todo.help.affected_inputs.queued': 'Die Eingaben wurden erneut an eine Warteschlange zugestellt, deren Empfänger noch Datensätze ablehnen kann.',
-  'todo.help.affected_inputs.restored': 'Die Sicherung zeigt nicht, was danach zugestellt wurde und mit welcher Version. Die Wiederherstellung hat die Ziele nicht verändert.',
+  'todo.help.affected_inputs.restored': 'Die Sicherung zeigt nicht, was danach zugestellt wurde und mit welcher Version. Die wiederhergestellte Version wurde vielleicht seither geändert oder zurückgenommen; prüfen Sie daher zuerst ihre Zuordnung. Die Wiederherstellung hat die Ziele nicht verändert.',
   'todo.help.affected_inputs.undone': 'Eine zurückgenommene Version hat Eingaben zugestellt, und die Ziele haben möglicherweise noch deren Werte.',
   'todo.help.unconfirmed_keys': 'Der Schritt „Nur Änderungen“ überspringt Datensätze, zu denen ein Ziel andere Werte haben kann. Entscheiden Sie, ob sie erneut zugestellt werden.',
   'todo.title.affected_inputs': 'Die Ziele von {name} haben möglicherweise falsche Werte',

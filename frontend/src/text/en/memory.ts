@@ -90,7 +90,7 @@ export const memory = {
   'todo.help.affected_inputs.changed': 'The mapping has changed since the latest input. If the targets need the new values now, deliver that input again. Otherwise the next input ends this item.',
   'todo.help.affected_inputs.incomplete': 'The input was delivered again, but not all of its records.',
   'todo.help.affected_inputs.queued': 'The input was delivered again to a queue, whose receiver can still reject records.',
-  'todo.help.affected_inputs.restored': 'The backup does not show what was delivered after it, or by which version. The restore has not changed the targets.',
+  'todo.help.affected_inputs.restored': 'The backup does not show what was delivered after it, or by which version. The restored version may be one that was changed or undone since, so check its mapping first. The restore has not changed the targets.',
   'todo.help.affected_inputs.undone': 'A version that was undone has delivered input, and the targets may still have its values.',
   'todo.help.unconfirmed_keys': 'The step “Only changes” skips records for which a target may have other values. Decide whether they are delivered again.',
   'todo.title.affected_inputs': 'The targets of {name} may have wrong values',
