@@ -138,6 +138,7 @@ func (n *Node) newIntake() (*consumer.Manager, error) {
 		Members:           func() ([]string, bool) { return n.roster.Names() },
 		NodeRemoved:       func(name string) bool { return n.roster.Left(name) },
 		Upgrading:         func() bool { return n.safeDefaults.Lacking() },
+		CatchingUp:        func() bool { return n.rec.CatchingUp() },
 		AdoptFailures:     n.messages.Adopt,
 		PredatesPositions: feature.Predates(n.store, feature.StoredPositions),
 		SpecBeforeUpgrade: feature.SpecBefore(n.store, feature.SafeDefaults),

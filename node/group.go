@@ -9,7 +9,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/odbtime"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/node/ports"
 	"signalbox.internal/odb"
@@ -40,6 +42,7 @@ func (n *Node) openGroup(ctx context.Context) error {
 		Log:            n.log,
 		MayCompare:     func(ctx context.Context) error { return n.features().AdmitComparison(ctx) },
 		OnOutvoted:     n.cache.AccessChanged,
+		OnRescue:       pause.Stopped{Dir: n.cfg.Dir, Remembering: recovery.RememberingSources}.HoldRescued,
 	})
 	n.odbTime = &odbtime.Follower{Store: n.store, Features: n.features, Reliable: n.clock.Reliable, Log: n.log}
 	if err := n.group.RecordedRemoval(); err != nil || !n.keepsODB() {

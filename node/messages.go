@@ -19,6 +19,7 @@ import (
 
 // openMessages builds the message log and the manager of failed messages.
 func (n *Node) openMessages(context.Context) error {
+	restoredAt := func(ctx context.Context) (time.Time, error) { return n.workflows.RestoredAt(ctx) }
 	n.messages = messagelog.New(messagelog.Config{
 		Node:        n.cfg.Name,
 		ID:          n.identity.ID(),
@@ -32,6 +33,7 @@ func (n *Node) openMessages(context.Context) error {
 		Now:         n.clock.Now,
 		Log:         n.log,
 		Members:     func() []odb.Member { return n.roster.History() },
+		RestoredAt:  restoredAt,
 	})
 	n.failures = failures.New(failures.Config{
 		Messages:      n.messages,
@@ -43,7 +45,7 @@ func (n *Node) openMessages(context.Context) error {
 		CheckResend:   n.outcomes.CheckResend,
 		CheckOriginal: n.outcomes.CheckOriginal,
 		LastWrite:     n.ledger.LastWrite,
-		RestoredAt:    func(ctx context.Context) (time.Time, error) { return n.workflows.RestoredAt(ctx) },
+		RestoredAt:    restoredAt,
 		Sender: &failures.Sender{
 			Tracer:      n.tracer,
 			Invoker:     mcp.Resender(n.toolCalls(n.invoker)),

@@ -24,11 +24,20 @@ type RestoredChannel struct {
 	At       time.Time `json:"at"`
 	Messages int64     `json:"messages,omitempty"` // in the restored backlog; the channel delivers nothing while it has any
 	LastSeq  int64     `json:"last_seq,omitempty"` // of those messages
-	Source   bool      `json:"source,omitempty"`   // its position was restored; the channel reads nothing
+	Source   bool      `json:"source,omitempty"`   // its position, or the keys that its integration remembers; the channel calls no service
 }
 
 // Waits reports whether the channel delivers nothing until an operator decides.
 func (r RestoredChannel) Waits() bool { return r.Messages > 0 || r.Source }
+
+// WithoutBacklog returns what still needs a decision once the restored messages are deleted.
+func (r RestoredChannel) WithoutBacklog() RestoredChannel {
+	if !r.Source {
+		return RestoredChannel{}
+	}
+	r.Messages, r.LastSeq = 0, 0
+	return r
+}
 
 // StoresPosition reports whether only the ODB records what the channel has processed. Other sources record that
 // themselves, so an older ODB does not make them repeat it.

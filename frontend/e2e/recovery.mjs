@@ -147,6 +147,7 @@ async function replaceHosts(kit, site) {
     site.stops.push(() => partner.close())
     await once(partner, 'listening')
     await site.cli('set', 'outgoing', 'erp', `url=http://127.0.0.1:${partner.address().port}`)
+    await site.cli('restored', 'deliver', 'orders') // the rescue holds the backlog
     await kit.until(() => site.received.length >= orders.length, 'the backlog is delivered')
     assert.deepEqual(site.received, orders)
   })

@@ -105,6 +105,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 		return err
 	})
 	odbState(t, nodes[0], "up")
+	kittest.DeliverRestored(t, nodes[0].API)
 	valid := newToken()
 	bob, err := nodes[0].API.CreateToken(ctx, client.CreateToken{Account: "bob", NoExpiry: true})
 	check(nil, err)

@@ -87,7 +87,7 @@ func TestReplacedHostsFormNoSecondCluster(t *testing.T) {
 	for _, n := range lost {
 		_, err = nodetest.TryStart(t, nodetest.Options{Dir: n.Dir})
 		wantRemoved("start without peers", err)
-		if _, err = raftgroup.ForceRecoveryStopped(t.Context(), n.Dir, "replicated", true, nil); err == nil || !strings.Contains(err.Error(), "was removed") {
+		if _, err = raftgroup.ForceRecoveryStopped(t.Context(), raftgroup.StoppedRescue{Dir: n.Dir, DSN: "replicated", DryRun: true}); err == nil || !strings.Contains(err.Error(), "was removed") {
 			t.Errorf("rescue of a removed host: %v", err)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 )
 
@@ -146,7 +147,7 @@ func (s *Store) resetForNewEpoch(ctx context.Context, ls *logStore) error {
 
 // finishRecovery turns the replica into a single-member group if a forced recovery ([Store.Alone]) is pending.
 // A pending recovery is recorded under [recoveryKey], so it resumes after a power failure.
-func (inst *instance) finishRecovery() error {
+func (inst *instance) finishRecovery(edit recoveryFunc) error {
 	address, err := inst.logStore.Get([]byte(recoveryKey))
 	if err != nil || len(address) == 0 {
 		return err
@@ -156,7 +157,7 @@ func (inst *instance) finishRecovery() error {
 	if err != nil {
 		return err
 	}
-	err = raft.RecoverCluster(inst.config, recoveryFSM{inst.fsm, last}, raftLog{inst.logStore}, inst.logStore, inst.snapshots, inst.transport, raft.Configuration{Servers: []raft.Server{self}})
+	err = raft.RecoverCluster(inst.config, recoveryFSM{inst.fsm, last, edit}, raftLog{inst.logStore}, inst.logStore, inst.snapshots, inst.transport, raft.Configuration{Servers: []raft.Server{self}})
 	next := inst.epoch.next()
 	return errors.Join(err, inst.logStore.write("create a single-member group", func() error {
 		if err == nil {
@@ -174,6 +175,7 @@ func (inst *instance) finishRecovery() error {
 type recoveryFSM struct {
 	*fsm
 	lastIndex uint64 // of the log
+	edit      recoveryFunc
 }
 
 // Snapshot implements [raft.FSM].
@@ -184,7 +186,29 @@ func (r recoveryFSM) Snapshot() (raft.FSMSnapshot, error) {
 	if err := errors.Join(r.advanceFencingTokens(context.Background()), r.pauseWorkflowRuns(context.Background())); err != nil {
 		return nil, err
 	}
+	r.editState(context.Background())
 	return r.fsm.Snapshot()
+}
+
+// recoveryFunc is [Config.OnRecovery]. It bypasses the log, and runs again after a power failure.
+type recoveryFunc = func(ctx context.Context, db interface {
+	odb.Store
+	odb.Durable
+}) error
+
+// recoveryEditTimeout outlasts the short leases that a lost member may still hold.
+const recoveryEditTimeout = 30 * time.Second
+
+func (r recoveryFSM) editState(ctx context.Context) {
+	if r.edit == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, recoveryEditTimeout)
+	defer cancel()
+	err := r.edit(ctx, r.db.Whole(archiveDir{r.folder}))
+	if _, moved := errors.AsType[*odb.Moved](err); err != nil && !moved {
+		r.log.ErrorContext(ctx, "the recovery continues, but work of the lost members may be repeated", "error", err)
+	}
 }
 
 // backUpFiles copies a replica's files, except package archives, to a new folder. The files must

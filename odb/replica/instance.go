@@ -225,7 +225,7 @@ func (s *Store) startRaft(ctx context.Context, inst *instance) (err error) {
 			err = fmt.Errorf("read the log: %v", p)
 		}
 	}()
-	if err = inst.finishRecovery(); err != nil {
+	if err = inst.finishRecovery(s.cfg.OnRecovery); err != nil {
 		return err
 	}
 	if err = inst.suspendVoting(); err == nil {

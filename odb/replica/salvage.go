@@ -79,7 +79,7 @@ func (s *salvage) build(ctx context.Context, target string) error {
 		return ErrNotSoleMember
 	}
 	s.fromState = base == state
-	job := sqldb.ReplicaSalvage{Source: base, Target: filepath.Join(target, stateFile(nil))}
+	job := sqldb.ReplicaSalvage{Source: base, Target: filepath.Join(target, stateFile(nil)), Archives: archiveDir{s.folder}}
 	job.Replay = func(r *sqldb.Replica, applied func(string) bool) error {
 		if err := s.replay(ctx, r, applied); err != nil {
 			return err

@@ -54,6 +54,10 @@ type Config struct {
 	// writes for a few ticks. It may be nil.
 	ClockUnchecked func() bool
 
+	// OnRecovery edits the state during a forced recovery ([Store.Alone]), before any member can use it. It may be nil.
+	// An error is logged, because nothing may prevent the recovery.
+	OnRecovery recoveryFunc
+
 	offline bool // it cannot reach other members
 
 	// For tests: an injected write error, the newest supported format, a replacement for

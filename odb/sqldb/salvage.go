@@ -75,6 +75,8 @@ func checkpointed(path string) error {
 type ReplicaSalvage struct {
 	Source string // the damaged file; "" for an empty ODB
 	Target string // the file to create
+	// Archives has the packages of the damaged replica, which [SalvageConfig.Finish] can read.
+	Archives Archives
 	// Replay applies the rest of the log. If the copy has lost its position, applied reports whether
 	// it remembers the outcome of an operation.
 	Replay func(r *Replica, applied func(id string) bool) error
@@ -102,7 +104,7 @@ func SalvageReplica(ctx context.Context, job ReplicaSalvage, cfg SalvageConfig, 
 		return r.read.db.QueryRowContext(ctx, `SELECT id FROM replay_outcome WHERE id = ?`, id).Scan(&id) == nil
 	})
 	if err == nil && !report.Intact {
-		err = errors.Join(finishSalvage(ctx, r.DB, report, cfg), r.Save(ctx))
+		err = errors.Join(finishSalvage(ctx, r.Whole(job.Archives), report, cfg), r.Save(ctx))
 	}
 	return errors.Join(err, r.Close()) //nolint:contextcheck // as above
 }

@@ -33,6 +33,7 @@ func restoredChoices(item todo.TodoItem) []choice {
 	if item.Reason == todo.PausedSource {
 		return []choice{
 			choose("its position was restored, so it would process again what the original cluster completed " + period),
+			choose("with the step changed, its next input delivers again each record that has changed in that time"),
 			choose("once that input is removed or skipped, or if a repetition is harmless (--all instead of the name decides for all backlogs and sources):", decide(pause.Deliver)),
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/odb"
 )
@@ -58,7 +59,12 @@ func (a *app) stoppedODB() (*placement.Stopped, error) {
 	if err != nil {
 		return nil, err
 	}
-	return placement.OpenStopped(cfg, command.NewLogger(a.Env.Stderr, "warn", cfg.LogFormat))
+	stopped, err := placement.OpenStopped(cfg, command.NewLogger(a.Env.Stderr, "warn", cfg.LogFormat))
+	if err != nil {
+		return nil, err
+	}
+	stopped.Remembering = recovery.RememberingSources
+	return stopped, nil
 }
 
 func newODBCheck(a *app) *cobra.Command {

@@ -21,7 +21,8 @@ channel with a backlog therefore stores new messages, but delivers none until
 you decide. "signalbox todo" lists these channels. Check the receiver first.
 
 A channel or job with a stored position waits too, because it would process
-again what the original has completed. CHANNEL can be the name of such a job.
+again what the original has completed. So does the source of an integration with
+the step changed and a target without a key. CHANNEL can be the name of a job.
 
 deliver releases the backlog, or continues at the restored position.
 discard permanently deletes the restored messages,

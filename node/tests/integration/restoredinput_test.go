@@ -2,6 +2,7 @@ package integration_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
@@ -14,6 +15,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 )
 
@@ -62,6 +65,22 @@ func (s *site) wantHeldBack(name string) {
 	}
 }
 
+// ageFailedFile waits for 1.csv to fail, and dates its failure before the retention of the message log.
+func (s *site) ageFailedFile() {
+	s.t.Helper()
+	path := filepath.Join(s.in, "failed", "1.csv.error.json")
+	var failure connector.Failure
+	testkit.Succeeds(s.t, func() error {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		return json.Unmarshal(text, &failure)
+	})
+	failure.At = failure.At.AddDate(-2, 0, 0)
+	s.must(os.WriteFile(path, kittest.Must(json.Marshal(failure))(s.t), 0o600))
+}
+
 // The original works on after its backup, and is killed. The restored node repeats and overwrites nothing unasked.
 func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
@@ -100,6 +119,16 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	s.runJob()
 	s.done(1, 0, 1)
 	partners["kept"] = s.deployStock("kept", nil, "settle: 0s", "after: keep, settle: 0s")
+	partners["aged"] = s.deployStock("aged", func(string) int { return http.StatusInternalServerError })
+	remembering := func(name string, source ...string) {
+		partners[name] = s.deployStock(name, nil, append(source, "steps:", "steps:\n  - changed: {key: [sku]}")...)
+	}
+	remembering("folder")
+	remembering("sync", stockFrom("channel: {path: /sync, method: POST}")...)
+	remembering("async", stockFrom("channel: {path: /async, method: POST, async: true}")...)
+	postSync := func() nodetest.Answer {
+		return s.Do(http.MethodPost, "/sync", `{"sku":"A","qty":1}`, "Content-Type", "application/json")
+	}
 	reached, proceed := make(chan struct{}), make(chan struct{})
 	partners["cut"] = s.deployStock("cut", func(sku string) int {
 		if sku != "B" || isKilled.Swap(true) {
@@ -126,6 +155,16 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	use("kept")
 	s.drop("1.csv", "sku,qty\nA,1\n")
 	s.done(1, 0, 0)
+	use("folder")
+	s.drop("1.csv", "sku,qty\nA,1\n")
+	s.done(1, 0, 0)
+	s.equal("the original's status", postSync().Status, http.StatusOK)
+	use("async")
+	s.post(`{"sku":"A","qty":1}`)
+	s.done(1, 0, 0)
+	use("aged")
+	s.drop("1.csv", "sku,qty\nA,1\n")
+	s.ageFailedFile()
 	use("cut")
 	s.drop("1.csv", "sku,qty\nA,1\nB,2\n")
 	<-reached
@@ -139,7 +178,20 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	kittest.Must(s.signalbox(fmt.Sprintf("signalbox restore %s/backup --passphrase-file %[1]s/passphrase --replace-cluster --traffic 127.0.0.1:0 --control 127.0.0.1:0", folder)))(t)
 	s.must(os.RemoveAll(filepath.Join(s.Dir, "files")))
 	s.must(os.Rename(oldFiles, filepath.Join(s.Dir, "files")))
-	_, s = siteOn(t, kittest.Binary(t), s.Dir)
+	process, s = siteOn(t, kittest.Binary(t), s.Dir)
+	s.Traffic = process.Traffic
+
+	use("folder")
+	s.drop("2.csv", "sku,qty\nA,1\n")
+	s.awaitChannel(api.ChannelPaused)
+	use("async")
+	s.post(`{"sku":"A","qty":1}`)
+	s.awaitChannel(api.ChannelPaused)
+	s.equal("the status before the decision", postSync().Status, http.StatusServiceUnavailable)
+	for _, name := range []string{"folder", "sync", "async"} {
+		s.offered("resume "+name, "delivers again each record that has changed", "restored deliver")
+		s.equal(name+" before the decision", partners[name], "A=1")
+	}
 
 	use("kept")
 	s.awaitChannel(api.ChannelPaused)
@@ -149,6 +201,11 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	kittest.Must(s.signalbox(strings.Replace(deliver, "kept", "--all", 1)))(t)
 	s.drop("2.csv", "sku,qty\nB,2\n")
 	s.done(1, 0, 0)
+
+	s.equal("the status after the decision", postSync().Status, http.StatusOK)
+	for _, name := range []string{"folder", "sync", "async"} {
+		s.becomes(name+" after the decision", "A=1 A=1", func() (any, error) { return partners[name], nil })
+	}
 
 	use("polled")
 	run := s.runJob()
@@ -163,7 +220,8 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	})
 
 	s.offered("resend cut", "may have been delivered after the backup", "messages resend")
-	for _, name := range []string{"prices", "resent", "open", "hook", "polled", "cut"} {
+	s.offered("resend aged", "may have been delivered after the backup", "messages resend")
+	for _, name := range []string{"prices", "resent", "open", "hook", "polled", "cut", "aged"} {
 		s.wantHeldBack(name)
 	}
 	for _, heading := range []string{"correct prices", "correct resent", "correct hook", "correct polled", "resend cut"} {

@@ -65,6 +65,7 @@ func TestChangesAfterRestore(t *testing.T) {
 	s.equal("accepted", send(s, 10), "A=10")
 	restored, _ := s.restoredCopy(recovery.RestoreConfig{})
 	restored.name = s.name
+	kittest.DeliverRestored(t, restored.API)
 	s.equal("after the backup", send(s, 8), "A=8")
 	s.equal("before the decision", send(restored, 10), "")
 	s.must(restored.decideKeys(restored.unconfirmedKeys("1 restored"), integrations.KeysRedeliver))

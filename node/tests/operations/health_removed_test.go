@@ -36,7 +36,7 @@ func TestRescuedClusterStopsRemovedHosts(t *testing.T) {
 	stop(t, nodetest.Join(t, "late", lost[0].JoinToken(client.CreateJoinToken{}).Token))
 	stop(t, lost[0])
 	stop(t, lost[1])
-	kittest.Must(raftgroup.ForceRecoveryStopped(ctx, survivor.Dir, "replicated", false, slog.New(slog.DiscardHandler)))(t)
+	kittest.Must(raftgroup.ForceRecoveryStopped(ctx, raftgroup.StoppedRescue{Dir: survivor.Dir, DSN: "replicated", Log: slog.New(slog.DiscardHandler)}))(t)
 	survivor = nodetest.Start(t, nodetest.Options{Dir: survivor.Dir})
 	for _, n := range lost {
 		testkit.Succeeds(t, func() error { return survivor.API.RemoveNode(ctx, n.Name) })

@@ -54,7 +54,7 @@ const (
 	PausedCluster = "cluster" // by a restore or salvage
 	PausedRuns    = "runs"    // of a workflow, by a restore
 	PausedBacklog = "backlog" // of a channel, by a restore
-	PausedSource  = "source"  // a channel or job with a stored position, by a restore
+	PausedSource  = "source"  // a channel or job with a stored position or remembered keys, by a restore
 	PausedJob     = "job"     // by its limit of failures
 	PausedBackup  = "backup"  // a backup schedule, by a restore
 )

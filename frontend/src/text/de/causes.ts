@@ -107,7 +107,7 @@ export const causes = {
   'cause.restored_backlog': 'Der Rückstand stammt aus einer Sicherung und wurde vielleicht schon zugestellt. Entscheiden Sie unter „Aufgaben“.',
   'cause.restored_run': 'Der Lauf stammt aus einer Sicherung. Prüfen Sie die Zielsysteme und setzen Sie ihn dann fort.',
   'cause.restored_schedule': 'Der Cluster wurde wiederhergestellt. Setzen Sie diesen Zeitplan fort, sofern ihn der ursprüngliche Cluster nicht mehr verwendet.',
-  'cause.restored_source': 'Die Position stammt aus einer Sicherung, daher würden Eingaben erneut verarbeitet. Entscheiden Sie unter „Aufgaben“.',
+  'cause.restored_source': 'Die Position oder die gemerkten Schlüssel stammen aus einem früheren Stand, daher würden Datensätze erneut zugestellt. Entscheiden Sie unter „Aufgaben“.',
   'cause.retryable_result': 'Das gespeicherte Ergebnis ist eine HTTP-Antwort mit Status {status}; Wiederholungen senden daher keine Anfrage. Prüfen Sie den Status in der Funktion und geben Sie den Schlüssel frei.',
   'cause.retrying': 'Nachrichten, die auf eine Wiederholung warten: {count}. Die älteste ist mit Status {status} fehlgeschlagen.',
   'cause.rows_remain': 'Von der abgelehnten Zeile {line} aus {input} können Tabellenzeilen verblieben sein, weil eine Tabelle ohne Transaktionen sie nicht zurücknehmen kann. Löschen oder vervollständigen Sie diese, bevor Sie entscheiden.',

@@ -101,7 +101,7 @@ export const odb = {
   'rescue.replace': '{name} ersetzen',
   'rescue.replace.help': 'Ist ein Knoten dauerhaft verloren, Signalbox auf einem neuen Host installieren und den Knoten damit ersetzen.',
   'rescue.risk.changes': 'Konfigurationsänderungen und Deployments, die nur die verlorenen Hosts gespeichert haben, werden verworfen.',
-  'rescue.risk.messages': 'Wartende Nachrichten in diesem Replikat bleiben erhalten. Nachrichten, die nur die verlorenen Hosts gespeichert haben, werden verworfen; deren letzte Zustellungen und Jobläufe können sich wiederholen.',
+  'rescue.risk.messages': 'Nachrichten, die nur die verlorenen Hosts gespeichert haben, werden verworfen; ihre letzten Jobläufe können sich wiederholen. Rückstände und Quellen mit Position oder gemerkten Schlüsseln warten unter „Aufgaben“ auf Ihre Entscheidung.',
   'rescue.risk.outvoted': 'Dieses Replikat wich beim letzten Vergleich von der Mehrheit ab. Seine Daten gelten künftig für den Cluster; Änderungen, die es verpasst hat, auch Widerrufe, gehen damit verloren.',
   'rescue.risk.return': 'Ein verlorener Host tritt bei seiner Rückkehr wieder bei, sofern er nicht ersetzt oder entfernt wurde. Seine Widerrufe werden übernommen, nicht zugestellte Nachrichten gelten als unzustellbar, andere Änderungen werden verworfen.',
   'rescue.risk.revocations': 'Widerrufe, die nur die verlorenen Hosts gespeichert haben, entfallen: Entfernte Konten oder Knoten, widerrufene Tokens oder alte Passwörter können wieder gültig sein.',

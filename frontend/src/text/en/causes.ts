@@ -106,7 +106,7 @@ export const causes = {
   'cause.restored_backlog': 'Its backlog was restored from a backup, and may already have been delivered. Decide under To do.',
   'cause.restored_run': 'The run was restored from a backup. Check the remote systems, then resume it.',
   'cause.restored_schedule': 'The cluster was restored. Resume this schedule unless the original cluster still uses it.',
-  'cause.restored_source': 'Its position was restored from a backup, so it would process input again. Decide under To do.',
+  'cause.restored_source': 'Its position or remembered keys were restored from an earlier state, so it would deliver records again. Decide under To do.',
   'cause.retryable_result': 'The stored result is an HTTP {status} response, so retries send no request. Check the status inside the function, and release the key.',
   'cause.retrying': 'Messages that wait for a retry: {count}. The oldest failed with status {status}.',
   'cause.rows_remain': 'Rows of the rejected line {line} of {input} may remain, because a table without transactions cannot undo them. Delete or complete them before you decide.',

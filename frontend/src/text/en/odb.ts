@@ -100,7 +100,7 @@ export const odb = {
   'rescue.replace': 'Replace {name}',
   'rescue.replace.help': 'If a node is permanently lost, install Signalbox on a new host and replace the node with it.',
   'rescue.risk.changes': 'Configuration changes and deployments that only the lost hosts stored are discarded.',
-  'rescue.risk.messages': 'Queued messages in this replica are retained. Messages that only the lost hosts stored are discarded, and their last deliveries and job runs may be repeated.',
+  'rescue.risk.messages': 'Messages that only the lost hosts stored are discarded, and their last job runs may be repeated. Backlogs, and sources with a position or remembered keys, wait for your decision under To do, because those hosts may have done that work.',
   'rescue.risk.outvoted': 'This replica differed from the majority in the last comparison. Its data becomes that of the cluster, so changes that it missed, including revocations, are undone.',
   'rescue.risk.return': 'A lost host that returns rejoins, unless it has been replaced or removed. Its revocations are applied, its undelivered messages become dead letters, and its other changes are discarded.',
   'rescue.risk.revocations': 'Revocations that only the lost hosts stored are undone: a removed account or node, a revoked token or an old password may work again.',

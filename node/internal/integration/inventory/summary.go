@@ -102,6 +102,8 @@ func addChannel(s *integrations.Summary, d odb.Named[*odb.ChannelSpec], control 
 	case !d.S.Enabled:
 	case live.State == api.ChannelDown && !starting || live.State == api.ChannelPaused:
 		raise(s, integrations.StateBlocked, live.Reason, live.Cause)
+	case control.Restored.Source: // a synchronous HTTP channel has no consumer that reports it
+		raise(s, integrations.StateBlocked, "its remembered keys were restored from an earlier state; decide with signalbox todo", base.NewCause(base.CauseRestoredSource))
 	default:
 		raise(s, integrations.StateActive, "", nil)
 	}

@@ -21,15 +21,10 @@ func (r *restorer) pause(ctx context.Context, store stoppedStore) (err error) {
 	if r.pausedRuns, err = store.PauseWorkflowRuns(ctx); err != nil {
 		return err
 	}
-	stopped := pause.Stopped{Dir: r.settings.Dir, Cluster: r.settings.Cluster, ODB: store}
+	stopped := pause.Stopped{Dir: r.settings.Dir, Cluster: r.settings.Cluster, ODB: store, Remembering: RememberingSources}
 	if r.heldBacklogs, err = stopped.HoldRestored(ctx, r.sum.MadeAt); err != nil {
 		return err
 	}
-	jobs, err := holdJobs(ctx, store)
-	if err != nil {
-		return err
-	}
-	r.heldBacklogs += jobs
 	if r.paused = r.cfg.Paused || r.carried.Paused; r.paused {
 		return stopped.Pause(ctx, pause.RestoreReason(r.sum.MadeAt), r.cfg.StartTunnels)
 	}

@@ -41,14 +41,16 @@ func (m Manager) Decide(ctx context.Context, in pausewire.RestoreDecision) (paus
 	}
 	for _, d := range selected {
 		restored := controls[d.ID].Restored
+		remainder := nothing
 		switch {
 		case d.Kind == "job":
 			err = m.PauseJob(ctx, odb.JobState{Job: d.ID})
 		case in.Decision == pausewire.Discard:
+			remainder = odb.RestoredChannel.WithoutBacklog
 			err = m.discard(ctx, d.ID, restored.LastSeq)
 		}
 		if err == nil {
-			err = m.Release(ctx, d.ID)
+			err = m.release(ctx, d.ID, remainder)
 		}
 		if err != nil {
 			return out, fmt.Errorf("%s the restored messages of %s: %w", in.Decision, d.Name, err)
@@ -114,15 +116,26 @@ func (m Manager) discard(ctx context.Context, queue string, lastSeq int64) error
 	}
 }
 
-// Release ends the wait of the channel with an ID, if it has one, and returns when this node has applied that.
+// Release ends the wait for the deleted backlog of the channel with an ID, if it has one.
 func (m Manager) Release(ctx context.Context, id string) error {
-	waits := func() bool { return !m.Reconciler.Snapshot().ChannelControls()[id].Restored.At.IsZero() }
-	if !waits() { // only a stopped cluster starts to wait
+	return m.release(ctx, id, odb.RestoredChannel.WithoutBacklog)
+}
+
+// nothing is the remainder of a decision that ends a channel's wait.
+func nothing(odb.RestoredChannel) odb.RestoredChannel { return odb.RestoredChannel{} }
+
+// release reduces what a channel waits for to its remainder, and returns when this node has applied that.
+func (m Manager) release(ctx context.Context, id string, remainder func(odb.RestoredChannel) odb.RestoredChannel) error {
+	waits := func() bool {
+		restored := m.Reconciler.Snapshot().ChannelControls()[id].Restored
+		return restored != remainder(restored)
+	}
+	if !waits() { // a wait starts only while the ODB is unavailable
 		return nil
 	}
 	err := m.Store.ChangeControls(ctx, func(controls map[string]odb.ChannelControl) {
 		control := controls[id]
-		control.Restored = odb.RestoredChannel{}
+		control.Restored = remainder(control.Restored)
 		if !control.Paused {
 			control.Since = m.Now().UTC() // the wait must not use up max_wait
 		}

@@ -9,11 +9,38 @@ import (
 	"signalbox.internal/odb"
 )
 
-// HoldRestored sets [odb.ChannelControl.Restored] for the channels that have a backlog, a stored position or tools that
-// write. It returns the number that wait. All are held, because any service can have an effect that must not repeat, or
-// overwrite a newer value. backup is zero if the start of the loss is unknown.
+// HoldRestored sets [odb.ChannelControl.Restored] for the channels that have a backlog, a stored position, remembered
+// keys or tools that write, and pauses the jobs with remembered keys. It returns the number that wait. All backlogs and
+// positions are held, because any service can have an effect that must not repeat, or overwrite a newer value. backup is
+// zero if the start of the loss is unknown.
 func (s Stopped) HoldRestored(ctx context.Context, backup time.Time) (held int, err error) {
-	restored, err := s.restoredChannels(ctx, odb.RestoredChannel{Backup: backup.UTC(), At: time.Now().UTC()})
+	snap, err := s.ODB.Load(ctx)
+	if snap == nil {
+		return 0, fmt.Errorf("read the restored configuration: %w", err)
+	}
+	var remembering map[string]bool
+	if s.Remembering != nil {
+		remembering = s.Remembering(ctx, s.ODB, snap)
+	}
+	channels, err := s.holdChannels(ctx, snap, remembering, backup)
+	if err != nil {
+		return 0, err
+	}
+	jobs, err := s.holdJobs(ctx, snap, remembering)
+	return channels + jobs, err
+}
+
+// HoldRescued is [Stopped.HoldRestored] for the state of a replica that is being rescued, which replaces s.ODB. The lost
+// members may have acknowledged messages and advanced positions without it.
+func (s Stopped) HoldRescued(ctx context.Context, db Database) error {
+	s.ODB = db
+	_, err := s.HoldRestored(ctx, time.Time{})
+	return err
+}
+
+// holdChannels returns how many channels wait.
+func (s Stopped) holdChannels(ctx context.Context, snap *odb.Snapshot, remembering map[string]bool, backup time.Time) (held int, err error) {
+	restored, err := s.restoredChannels(ctx, snap, remembering, odb.RestoredChannel{Backup: backup.UTC(), At: time.Now().UTC()})
 	if err != nil {
 		return 0, fmt.Errorf("read the restored backlogs: %w", err)
 	}
@@ -35,25 +62,6 @@ func (s Stopped) HoldRestored(ctx context.Context, backup time.Time) (held int, 
 	return held, nil
 }
 
-// ByRestore is the [odb.JobState.By] of a job that waits for a decision after a restore.
-const ByRestore = "restore"
-
-// HeldJob is a job that waits for a decision after a restore.
-type HeldJob struct {
-	odb.Definition
-	Since time.Time
-}
-
-// HeldJobs returns the jobs that a restore has paused.
-func HeldJobs(snap *odb.Snapshot, states []odb.JobState) (held []HeldJob) {
-	for _, job := range snap.List("job") {
-		if i := slices.IndexFunc(states, func(s odb.JobState) bool { return s.Job == job.ID && s.Paused && s.By == ByRestore }); i >= 0 {
-			held = append(held, HeldJob{job, states[i].Since})
-		}
-	}
-	return held
-}
-
 func markRestored(all map[string]odb.ChannelControl, restored map[string]odb.RestoredChannel) {
 	for id, r := range restored {
 		control := all[id]
@@ -66,11 +74,7 @@ func markRestored(all map[string]odb.ChannelControl, restored map[string]odb.Res
 }
 
 // restoredChannels returns the channels that need a decision, by ID.
-func (s Stopped) restoredChannels(ctx context.Context, period odb.RestoredChannel) (map[string]odb.RestoredChannel, error) {
-	snap, err := s.ODB.Load(ctx)
-	if snap == nil {
-		return nil, err
-	}
+func (s Stopped) restoredChannels(ctx context.Context, snap *odb.Snapshot, remembering map[string]bool, period odb.RestoredChannel) (map[string]odb.RestoredChannel, error) {
 	queued := map[string]bool{}
 	restored := map[string]odb.RestoredChannel{}
 	for _, c := range odb.Each[*odb.ChannelSpec](snap) {
@@ -78,7 +82,7 @@ func (s Stopped) restoredChannels(ctx context.Context, period odb.RestoredChanne
 		if slices.ContainsFunc(c.S.MCP.Tools, func(t odb.MCPTool) bool { return !t.ReadOnly }) {
 			restored[c.ID] = period
 		}
-		if c.S.StoresPosition() {
+		if c.S.StoresPosition() || remembering[c.ID] {
 			restored[c.ID] = odb.RestoredChannel{Backup: period.Backup, At: period.At, Source: true}
 		}
 	}
@@ -88,7 +92,7 @@ func (s Stopped) restoredChannels(ctx context.Context, period odb.RestoredChanne
 	states, err := s.ODB.QueueStates(ctx)
 	for _, q := range states {
 		if queued[q.Queue] && q.Messages > 0 {
-			restored[q.Queue] = odb.RestoredChannel{Backup: period.Backup, At: period.At, Messages: q.Messages, LastSeq: q.LastSeq}
+			restored[q.Queue] = odb.RestoredChannel{Backup: period.Backup, At: period.At, Messages: q.Messages, LastSeq: q.LastSeq, Source: remembering[q.Queue]}
 		}
 	}
 	return restored, err

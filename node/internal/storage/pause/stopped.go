@@ -18,11 +18,20 @@ import (
 type Stopped struct {
 	Dir     string // the data directory, which has the key ring
 	Cluster string // its name
-	ODB     interface {
-		odb.Store
-		odb.Durable
-	}
+	ODB     Database
+
+	Remembering Remembering // for [Stopped.HoldRestored]; nil means that no source remembers keys
 }
+
+// Database is an ODB that no node uses.
+type Database = interface {
+	odb.Store
+	odb.Durable
+}
+
+// Remembering returns the IDs of the channels and jobs that would repeat an effect, because their integration
+// remembers older keys than its targets have received.
+type Remembering func(ctx context.Context, store odb.Store, snap *odb.Snapshot) map[string]bool
 
 func (s Stopped) open() (Store, *security.Keyring, error) {
 	ring, err := security.OpenKeyring(filepath.Join(s.Dir, datadir.SecretKeys))

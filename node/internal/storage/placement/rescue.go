@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/raftgroup"
 )
 
@@ -14,5 +15,6 @@ func (s *Stopped) ForceRecovery(ctx context.Context, dryRun bool) (api.RescuedOD
 	if err != nil {
 		return api.RescuedODB{}, err
 	}
-	return raftgroup.ForceRecoveryStopped(ctx, s.place.Dir, dsn, dryRun, s.place.Log)
+	stopped := pause.Stopped{Dir: s.place.Dir, Remembering: s.Remembering}
+	return raftgroup.ForceRecoveryStopped(ctx, raftgroup.StoppedRescue{Dir: s.place.Dir, DSN: dsn, DryRun: dryRun, OnRescue: stopped.HoldRescued, Log: s.place.Log})
 }

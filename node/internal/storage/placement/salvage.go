@@ -93,7 +93,7 @@ func (s *Stopped) finishSalvage(ctx context.Context, db *sqldb.DB, report *odb.S
 	if err != nil || !report.Paused {
 		return err
 	}
-	stopped := pause.Stopped{Dir: s.place.Dir, Cluster: s.cluster, ODB: db}
+	stopped := pause.Stopped{Dir: s.place.Dir, Cluster: s.cluster, ODB: db, Remembering: s.Remembering}
 	if report.RecentLost {
 		if _, err := stopped.HoldRestored(ctx, time.Time{}); err != nil {
 			return err

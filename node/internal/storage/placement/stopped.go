@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/link"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
@@ -23,6 +24,8 @@ var ErrRunning = errors.New("a node is running in this data directory")
 
 // Stopped gives administrators on a node's host access to the ODB while the node is stopped.
 type Stopped struct {
+	Remembering pause.Remembering // for a salvage or rescue; may be nil
+
 	place  Place
 	unlock func() error
 

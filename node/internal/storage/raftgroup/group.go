@@ -44,6 +44,8 @@ type Config struct {
 	MayCompare func(ctx context.Context) error
 	// OnOutvoted is called when this node's replica turns out to differ from the majority's. It is nil on a witness.
 	OnOutvoted func(ctx context.Context)
+	// OnRescue is [replica.Config.OnRecovery]. It is nil on a witness.
+	OnRescue RescueFunc
 
 	Witness  bool                    // this member is a witness
 	Unlisted func() []member.Contact // reachable nodes that Nodes lacks; may be nil
@@ -126,7 +128,7 @@ func (g *Group) Open(ctx context.Context, name string) (odb.Store, error) {
 		Dial:     func(ctx context.Context, address string) (net.Conn, error) { return g.dial(ctx, name, address) },
 		Endpoint: g.cfg.Control, OnEndpoint: func(id, endpoint string) { g.endpoints.Store(id, endpoint) },
 		Pace: baseInterval(g.cfg.Profile), ElectionTimeout: electionTimeout(g.cfg.Profile),
-		Clock: g.cfg.Clock, ClockUnchecked: g.cfg.ClockUnchecked, AsItIs: g.cfg.NoMigrate, Log: g.cfg.Log,
+		Clock: g.cfg.Clock, ClockUnchecked: g.cfg.ClockUnchecked, AsItIs: g.cfg.NoMigrate, OnRecovery: g.cfg.OnRescue, Log: g.cfg.Log,
 	})
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -55,26 +55,41 @@ func (g *Group) ForceRecovery(ctx context.Context, dryRun bool) (api.RescuedODB,
 	return result, err
 }
 
-// ForceRecoveryStopped is [Group.ForceRecovery] for the stopped node in dir. It cannot check whether the
+// RescueFunc edits the state of a replica that is being rescued; see [replica.Config.OnRecovery].
+type RescueFunc = func(ctx context.Context, db interface {
+	odb.Store
+	odb.Durable
+}) error
+
+// StoppedRescue is the argument of [ForceRecoveryStopped].
+type StoppedRescue struct {
+	Dir      string // the data directory
+	DSN      string
+	DryRun   bool
+	OnRescue RescueFunc // as in [Config]; may be nil
+	Log      *slog.Logger
+}
+
+// ForceRecoveryStopped is [Group.ForceRecovery] for a stopped node. It cannot check whether the
 // other nodes are reachable.
-func ForceRecoveryStopped(ctx context.Context, dir, dsn string, dryRun bool, log *slog.Logger) (result api.RescuedODB, err error) {
-	parsed, err := odb.ParseDSN(dsn)
+func ForceRecoveryStopped(ctx context.Context, cfg StoppedRescue) (result api.RescuedODB, err error) {
+	parsed, err := odb.ParseDSN(cfg.DSN)
 	if err != nil {
 		return result, err
 	}
 	if parsed.Kind != odb.Replicated {
 		return result, odb.Errorf(odb.NotFound, opForceRecovery, "", "this cluster does not use a replicated ODB")
 	}
-	identity, err := cluster.OpenIdentity(filepath.Join(dir, datadir.Keys))
+	identity, err := cluster.OpenIdentity(filepath.Join(cfg.Dir, datadir.Keys))
 	if err != nil {
 		return result, err
 	}
-	if recordedRemoval(dir, identity.ID()) != nil {
+	if recordedRemoval(cfg.Dir, identity.ID()) != nil {
 		return result, errRemovedHost
 	}
 	var comparer comparison.Replica
 	ctx = comparison.WithReceiver(ctx, func(r comparison.Replica) { comparer = r })
-	s, err := replica.OpenStopped(ctx, replica.Config{ID: identity.ID(), Folder: ReplicaDir(dir, parsed.Group), Log: log})
+	s, err := replica.OpenStopped(ctx, replica.Config{ID: identity.ID(), Folder: ReplicaDir(cfg.Dir, parsed.Group), OnRecovery: cfg.OnRescue, Log: cfg.Log})
 	if err != nil {
 		return result, err
 	}
@@ -91,7 +106,7 @@ func ForceRecoveryStopped(ctx context.Context, dir, dsn string, dryRun bool, log
 		return result, err
 	}
 	outvoted := outvotedRisk(comparer.Verdict(), identity.ID())
-	result, err = forceRecoveryFrom(ctx, s, identity.ID(), func(id string) string { return cmp.Or(names[id], id) }, dryRun)
+	result, err = forceRecoveryFrom(ctx, s, identity.ID(), func(id string) string { return cmp.Or(names[id], id) }, cfg.DryRun)
 	result.Risks = append(outvoted, result.Risks...)
 	return result, err
 }

@@ -14,7 +14,7 @@ import (
 func rescueRisks(members []replica.Condition, selfID string) []api.RescueRisk {
 	risks := []api.RescueRisk{
 		{Code: "changes", Detail: "Configuration changes and deployments that only the lost hosts stored are discarded."},
-		{Code: "messages", Detail: "Queued messages in this replica are retained. Messages that only the lost hosts stored are discarded, and their last deliveries and job runs may be repeated."},
+		{Code: "messages", Detail: "Messages that only the lost hosts stored are discarded, and their last job runs may be repeated. Backlogs, and sources with a position or remembered keys, wait for your decision under To do, because those hosts may have done that work."},
 		{Code: "revocations", Detail: "Revocations that only the lost hosts stored are undone: a removed account or node, a revoked token or an old password may work again."},
 		{Code: "state", Detail: "The lost hosts' message logs are unavailable. With the embedded Redis, shared state may be unavailable until those nodes are replaced or removed, and may lose its latest writes."},
 		{Code: "return", Detail: "A lost host that returns rejoins, unless it has been replaced or removed. Its revocations are applied, its undelivered messages become dead letters, and its other changes are discarded."},

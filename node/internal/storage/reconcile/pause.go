@@ -72,3 +72,13 @@ func (r *Reconciler) readControls(ctx context.Context) (map[string]odb.ChannelCo
 	}
 	return stored, err
 }
+
+// CatchingUp reports whether the ODB has just become available, and its configuration and controls are still being
+// applied. It does not block.
+func (r *Reconciler) CatchingUp() bool {
+	if !r.returning.Load() {
+		return false
+	}
+	_, away := r.cfg.ODB.Health()
+	return away == nil
+}

@@ -79,6 +79,7 @@ type Reconciler struct {
 	pauseRead bool
 	read      bool          // the configuration in force was read from the ODB whole
 	reset     atomic.Bool   // see Reset
+	returning atomic.Bool   // the current Step has started while the ODB was unavailable
 	kick      chan struct{} // a hint: look now
 
 	mu       sync.Mutex
@@ -130,6 +131,9 @@ func (r *Reconciler) LastRound() time.Time {
 
 // Step brings the node to the newest revision.
 func (r *Reconciler) Step(ctx context.Context) error {
+	_, away := r.cfg.ODB.Health()
+	r.returning.Store(away != nil)
+	defer r.returning.Store(false)
 	err := r.advance(ctx)
 	if err != nil && ctx.Err() != nil {
 		return err // it says nothing of the ODB

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/wire/todo"
 	"signalbox.internal/odb"
 )
 
@@ -55,6 +56,7 @@ func (l *Log) Adopt(ctx context.Context, channel odb.Named[*odb.ChannelSpec], fa
 		return
 	}
 	l.adoptions.expire(l.cfg.HostNow())
+	restoredAt := sync.OnceValues(func() (time.Time, error) { return l.restoredAt(ctx) })
 	var q historyQuery
 	var candidates []*record
 	histories := map[string]*history{}
@@ -65,6 +67,13 @@ func (l *Log) Adopt(ctx context.Context, channel odb.Named[*odb.ChannelSpec], fa
 			continue
 		}
 		if f.At.After(now) || now.Sub(f.At) > rules.retention.maxAge-time.Hour { // or it would expire at once
+			restored, err := restoredAt()
+			if err != nil {
+				continue
+			}
+			if f.At.Before(restored) { // the new time no longer shows it
+				f.Code = todo.CodeRestored
+			}
 			f.At = now
 		}
 		candidates, histories[identity] = append(candidates, recordOfFailure(channel, f)), &history{}
@@ -83,6 +92,13 @@ func (l *Log) Adopt(ctx context.Context, channel odb.Named[*odb.ChannelSpec], fa
 			l.add(r)
 		}
 	}
+}
+
+func (l *Log) restoredAt(ctx context.Context) (time.Time, error) {
+	if l.cfg.RestoredAt == nil {
+		return time.Time{}, nil
+	}
+	return l.cfg.RestoredAt(ctx)
 }
 
 // listedUnderFormerName reports whether a failure is unresolved under the identity that it had before its

@@ -36,6 +36,8 @@ type Config struct {
 	HostNow     func() time.Time // the clock that exchanges are measured by; nil means time.Now
 
 	Members func() []odb.Member // including the removed ones; nil means that none was removed
+	// RestoredAt returns when the ODB last returned to an earlier state, or the zero time. It can be nil.
+	RestoredAt func(context.Context) (time.Time, error)
 
 	QueryWait time.Duration // how long a query waits for queued messages to be written; zero means 500 ms
 }

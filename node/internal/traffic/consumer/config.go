@@ -109,6 +109,8 @@ type Config struct {
 	NodeRemoved func(name string) bool
 	// Upgrading implements [connector.Subscription.Upgrading]. It can be nil.
 	Upgrading func() bool
+	// CatchingUp reports whether the controls of channels may be outdated after an outage of the ODB. It can be nil.
+	CatchingUp func() bool
 	// NodeUp reports whether another node is up; nil means that all are.
 	NodeUp func(name string) bool
 

@@ -228,7 +228,7 @@ func (p *processor) reserveAndAttempt(ctx, callCtx context.Context, size int) co
 	defer p.start.report(false)
 	ticket, admitted := p.admit(ctx)
 	defer func() { p.throttled.outcome = ticket.Close(ctx) }()
-	if !admitted {
+	if !admitted || !p.awaitControls(ctx) {
 		return connector.Returned
 	}
 	if p.yieldWorker(ticket) {

@@ -1,17 +1,21 @@
 package consumer
 
 import (
+	"context"
 	"errors"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
+const catchUpPoll = 20 * time.Millisecond
+
 var (
 	errPausedByOperator = errors.New("its integration is paused; resume it with signalbox integrations resume")
 	errRestoredBacklog  = errors.New("its backlog was restored from a backup and may already have been delivered; decide with signalbox todo")
-	errRestoredSource   = errors.New("its position was restored from a backup, so it would process input again; decide with signalbox todo")
+	errRestoredSource   = errors.New("its position or remembered keys were restored from an earlier state, so it would deliver records again; decide with signalbox todo")
 )
 
 // applyControl keeps a new runner from calling its service if an operator has paused the channel, or must decide on
@@ -32,8 +36,19 @@ func (cr *channelRunner) applyControl(control odb.ChannelControl) {
 	cr.state, cr.reason = api.ChannelPaused, cr.pausedBy.Error()
 }
 
+// awaitControls waits until the node has applied the controls of an ODB that has just returned, because a rescue may
+// hold the channel. It returns false if the message must go back to its source.
+func (p *processor) awaitControls(ctx context.Context) bool {
+	for p.m.cfg.CatchingUp != nil && p.m.cfg.CatchingUp() {
+		if !p.sleep(ctx, catchUpPoll, nil, nil) || p.stopped.Err() != nil {
+			return false
+		}
+	}
+	return true
+}
+
 // storesWhilePaused reports whether its control holds a channel that has a listener or poller.
 func (cr *channelRunner) storesWhilePaused() bool {
-	byControl := errors.Is(cr.pausedBy, errPausedByOperator) || errors.Is(cr.pausedBy, errRestoredBacklog)
+	byControl := errors.Is(cr.pausedBy, errPausedByOperator) || errors.Is(cr.pausedBy, errRestoredBacklog) || errors.Is(cr.pausedBy, errRestoredSource)
 	return byControl && (cr.listener != nil || cr.poller != nil)
 }

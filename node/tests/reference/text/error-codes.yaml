@@ -632,7 +632,7 @@
       meaning: A retry or resend has held back [outdated records](records.md#outdated-records), or a request whose [identical copy](records.md#retries-by-the-sender) was delivered. Discard the message, or resend it with `--overwrite-newer`.
     - code: restored
       status: [400]
-      meaning: A restore has lost the progress of a file. [Check its targets](restore.md#restored-messages), then discard it, or resend it with `--overwrite-newer`.
+      meaning: A restore has lost the progress of a file that was being processed, or that failed longer ago than the message log's retention. [Check its targets](restore.md#restored-messages), then discard it, or resend it with `--overwrite-newer`.
     - code: replica_merged
       meaning: The [cause](causes.md) of the finding that a returning node's replica was merged.
     - code: runs_parked
@@ -743,7 +743,7 @@
     - code: changes
       meaning: Configuration changes that only the lost hosts stored are discarded.
     - code: messages
-      meaning: Recent messages can be lost, and recent deliveries repeated.
+      meaning: Recent messages can be lost, and recent job runs repeated. Backlogs and sources wait for a decision.
     - code: revocations
       meaning: Recently ended access can work again.
     - code: state

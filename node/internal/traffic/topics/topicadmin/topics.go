@@ -20,7 +20,7 @@ func (h Handlers) listSubscriptions(c *endpoint.Call, _ wire.None) (api.List[api
 	topics.NameDeleted(c.Context(), c.Env.Store.History, all)
 	for i, s := range all {
 		snap := c.Env.Running()
-		held := snap.CheckResumed("channel", s.Channel) != nil || snap.ChannelControls()[s.ID].Restored.Messages > 0
+		held := snap.CheckResumed("channel", s.Channel) != nil || snap.ChannelControls()[s.ID].Restored.Waits()
 		all[i].Paused = s.State == api.SubscriptionActive && s.Service != "" && held
 	}
 	return api.List[api.Subscription]{Items: all}, err

@@ -1,0 +1,71 @@
+package integration_test
+
+import (
+	"errors"
+	"net/http"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/pause"
+)
+
+// Two nodes deliver a backlog while the third is off, and are then lost. The rescued third repeats nothing unasked.
+func TestARescueRepeatsNothingUnasked(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	testkit.NoRerun(t)
+	t.Parallel()
+	const message = `{"sku":"A","qty":1}`
+	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated"}})
+	token := s.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	second, survivor := nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)
+	kittest.AwaitMembers(t, s.Node, second, survivor)
+	post := func(n *nodetest.Node, path string) int {
+		return n.Do(http.MethodPost, path, message, "Content-Type", "application/json").Status
+	}
+	decide := func(decision string) {
+		in := wire.Body[pause.RestoreDecision]{Body: pause.RestoreDecision{Decision: decision, Channels: []string{"queued"}}}
+		kittest.Must(client.Call(t.Context(), survivor.API, pause.DecideRestored, in))(t)
+	}
+	changed := []string{"steps:", "steps:\n  - changed: {key: [sku]}"}
+	s.deployStock("keyed", nil, append(append(stockFrom("channel: {path: /keyed, method: POST}"), changed...),
+		"{method: POST, path: /stock}", "{method: PUT, path: '/stock/{sku}'}", "    fields:\n", "    fields:\n      - {to: params.sku, value: {from: sku}}\n")...)
+	partner := s.deployStock("queued", nil, append(stockFrom("channel: {path: /queued, method: POST, async: true, max_wait: 1h}"), changed...)...)
+	partner.outage.Store(1 << 30)
+	s.post(message)
+	testkit.Eventually(t, "three voters in sync", func() bool {
+		group, err := survivor.API.ODBGroup(t.Context())
+		return err == nil && group.Spare == 1
+	})
+	s.becomes("the survivor's backlog", "1", func() (any, error) {
+		backlogs, err := survivor.API.Subscriptions(t.Context())
+		if len(backlogs) != 1 {
+			return backlogs, err
+		}
+		return backlogs[0].Depth, err
+	})
+	s.becomes("the survivor has the integrations", "200", func() (any, error) { return post(survivor, "/keyed"), nil })
+	s.must(survivor.Stop())
+	partner.outage.Store(0)
+	s.becomes("the delivery", "A=1", func() (any, error) { return partner, nil })
+	s.must(errors.Join(s.Stop(), second.Stop()))
+
+	survivor = nodetest.Start(t, nodetest.Options{Dir: survivor.Dir})
+	s.Node = survivor
+	testkit.Succeeds(t, func() error {
+		_, err := survivor.API.RescueODB(t.Context(), client.RescueODB{Node: survivor.Name})
+		return err
+	})
+	s.awaitChannel(api.ChannelPaused)
+	s.becomes("a target with a key", "200", func() (any, error) { return post(survivor, "/keyed"), nil })
+	decide(pause.Discard)
+	s.post(message)
+	s.awaitChannel(api.ChannelPaused)
+	s.equal("before the second decision", partner, "A=1")
+	decide(pause.Deliver)
+	s.becomes("after it", "A=1 A=1", func() (any, error) { return partner, nil })
+}
