@@ -85,7 +85,7 @@ const (
 
 // TodoList is what waits for a person in one cluster.
 type TodoList struct { //nolint:revive // TypeScript and OpenAPI have one namespace for all types
-	Items      []TodoItem `json:"items" jsonschema:"at most 200: stopped queues first, then those with a deadline, then the oldest"`
+	Items      []TodoItem `json:"items" jsonschema:"at most 200: a paused cluster first, then stopped queues, then those with a deadline, then the oldest"`
 	Omitted    int        `json:"omitted,omitempty" jsonschema:"number of further items"`
 	Incomplete []TodoGap  `json:"incomplete,omitempty" jsonschema:"what could not be read; unless it is absent, an empty list does not mean that nothing waits"`
 }
