@@ -42,7 +42,7 @@ func (n *Node) openGroup(ctx context.Context) error {
 		Log:            n.log,
 		MayCompare:     func(ctx context.Context) error { return n.features().AdmitComparison(ctx) },
 		OnOutvoted:     n.cache.AccessChanged,
-		OnRescue:       pause.Stopped{Dir: n.cfg.Dir, Remembering: recovery.RememberingSources}.HoldRescued,
+		OnRescue:       n.holdReverted,
 	})
 	n.odbTime = &odbtime.Follower{Store: n.store, Features: n.features, Reliable: n.clock.Reliable, Log: n.log}
 	if err := n.group.RecordedRemoval(); err != nil || !n.keepsODB() {
@@ -82,4 +82,9 @@ func (n *Node) letGo() error {
 		err = n.store.Close()
 	}
 	return errors.Join(err, n.folder.Close())
+}
+
+// holdReverted is [pause.Stopped.HoldReverted] for this node.
+func (n *Node) holdReverted(ctx context.Context, db pause.Database) error {
+	return pause.Stopped{Dir: n.cfg.Dir, Remembering: recovery.RememberingSources}.HoldReverted(ctx, db)
 }

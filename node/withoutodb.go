@@ -207,6 +207,7 @@ func (n *Node) openRejoin(context.Context) error {
 		Nodes:      n.peers,
 		Replica:    n.group.Replica,
 		Announce:   n.accessSync.Changed,
+		Hold:       n.holdReverted,
 		Log:        n.log.With("component", "odb group"),
 	}
 	n.accessSync.Reload = n.rejoin.ReloadAccess

@@ -6977,7 +6977,7 @@ export interface Renewal {
 
 /** TodoList is what waits for a person in one cluster. */
 export interface TodoList {
-  /** at most 200: stopped queues first, then those with a deadline, then the oldest */
+  /** at most 200: a paused cluster first, then stopped queues, then those with a deadline, then the oldest */
   items: TodoItem[];
   /** number of further items */
   omitted?: number;

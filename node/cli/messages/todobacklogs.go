@@ -32,14 +32,14 @@ func restoredChoices(item todo.TodoItem) []choice {
 	}
 	if item.Reason == todo.PausedSource {
 		return []choice{
-			choose("its position was restored, so it would process again what the original cluster completed " + period),
+			choose("its position was restored, so it would process again what was completed " + period),
 			choose("with the step changed, its next input delivers again each record that has changed in that time"),
 			choose("once that input is removed or skipped, or if a repetition is harmless (--all instead of the name decides for all backlogs and sources):", decide(pause.Deliver)),
 		}
 	}
 	return []choice{
-		choose("they were restored from a backup; check whether the original cluster delivered them " + period),
-		choose("if it did, or the receiver has newer values (this retains later messages):", decide(pause.Discard)),
+		choose("they were restored from an earlier state; check whether they were delivered " + period),
+		choose("if they were, or the receiver has newer values (this retains later messages):", decide(pause.Discard)),
 		choose("if not, or a repetition is harmless:", decide(pause.Deliver)),
 	}
 }

@@ -29,7 +29,8 @@ replace those of all running nodes. The command also acknowledges the findings
 of nodes that rejoined a rescued cluster with changes of their own.
 
 Accepting an older database pauses its unfinished workflow runs. Check whether
-their next steps have already run, then use "signalbox workflow resume".
+their next steps have already run, then use "signalbox workflow resume". Its
+backlogs and sources wait for a decision; "signalbox todo" lists them.
 
 To keep the node's configuration, run "signalbox export" before and "signalbox
 apply" afterwards; nodes restore the service code that they hold. Accounts

@@ -3,6 +3,8 @@ package integration_test
 import (
 	"errors"
 	"net/http"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -67,5 +69,36 @@ func TestARescueRepeatsNothingUnasked(t *testing.T) {
 	s.awaitChannel(api.ChannelPaused)
 	s.equal("before the second decision", partner, "A=1")
 	decide(pause.Deliver)
+	s.becomes("after it", "A=1 A=1", func() (any, error) { return partner, nil })
+}
+
+// An administrator puts back a copy of the database that still has a delivered message.
+func TestAnOlderODBRepeatsNothingUnasked(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "odb.sqlite")
+	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"odb": "sqlite:" + file}})
+	restart := func(meanwhile func()) {
+		s.must(s.Stop())
+		meanwhile()
+		s.Node = nodetest.Start(t, nodetest.Options{Dir: s.Dir})
+	}
+	partner := s.deployStock("queued", nil, stockFrom("channel: {path: /queued, method: POST, async: true, max_wait: 1h}")...)
+	partner.outage.Store(1 << 30)
+	s.post(`{"sku":"A","qty":1}`)
+	var older []byte
+	restart(func() {
+		older = kittest.Must(os.ReadFile(file))(t)
+		partner.outage.Store(0)
+	})
+	s.becomes("the delivery", "A=1", func() (any, error) { return partner, nil })
+	s.Apply("kind: outgoing\nname: later\nspec: {url: 'http://127.0.0.1:1'}")
+	restart(func() { s.must(os.WriteFile(file, older, 0o600)) })
+
+	kittest.Must(s.API.AcceptODB(t.Context()))(t)
+	s.awaitChannel(api.ChannelPaused)
+	s.equal("before the decision", partner, "A=1")
+	in := wire.Body[pause.RestoreDecision]{Body: pause.RestoreDecision{Decision: pause.Deliver, Channels: []string{"queued"}}}
+	kittest.Must(client.Call(t.Context(), s.API, pause.DecideRestored, in))(t)
 	s.becomes("after it", "A=1 A=1", func() (any, error) { return partner, nil })
 }

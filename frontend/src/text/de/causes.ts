@@ -104,7 +104,7 @@ export const causes = {
   'cause.restore': 'Der Cluster ist pausiert, weil er aus der Sicherung vom {at} wiederhergestellt wurde.',
   'cause.restore_test_failed': 'Die letzte Sicherung ließ sich im Test nicht wiederherstellen. Sichern Sie erneut und behalten Sie die älteren Dateien.',
   'cause.restore_test_no_room': 'Die Testwiederherstellung wurde übersprungen. Geben Sie auf dem Knoten Speicherplatz frei.',
-  'cause.restored_backlog': 'Der Rückstand stammt aus einer Sicherung und wurde vielleicht schon zugestellt. Entscheiden Sie unter „Aufgaben“.',
+  'cause.restored_backlog': 'Der Rückstand stammt aus einem früheren Stand und wurde vielleicht schon zugestellt. Entscheiden Sie unter „Aufgaben“.',
   'cause.restored_run': 'Der Lauf stammt aus einer Sicherung. Prüfen Sie die Zielsysteme und setzen Sie ihn dann fort.',
   'cause.restored_schedule': 'Der Cluster wurde wiederhergestellt. Setzen Sie diesen Zeitplan fort, sofern ihn der ursprüngliche Cluster nicht mehr verwendet.',
   'cause.restored_source': 'Die Position oder die gemerkten Schlüssel stammen aus einem früheren Stand, daher würden Datensätze erneut zugestellt. Entscheiden Sie unter „Aufgaben“.',

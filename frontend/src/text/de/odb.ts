@@ -3,7 +3,7 @@ import type { Text } from '../text'
 
 export const odb = {
   'odb.accept': 'Datenbank übernehmen',
-  'odb.accept.help': 'Alle laufenden Knoten verwenden den Inhalt der Datenbank statt ihrer letzten gültigen Konfiguration. Was in der Datenbank fehlt, geht verloren. Unzustellbare Nachrichten und aufbewahrte Replikate bleiben erhalten.',
+  'odb.accept.help': 'Alle laufenden Knoten verwenden den Inhalt der Datenbank statt ihrer letzten gültigen Konfiguration. Was in der Datenbank fehlt, geht verloren. Unzustellbare Nachrichten und aufbewahrte Replikate bleiben erhalten. Rückstände und Quellen einer älteren Datenbank warten unter „Aufgaben“ auf Ihre Entscheidung.',
   'odb.accepted': 'Revision {revision} ist aktiv (zuvor {was}).',
   'odb.away': 'Die Datenbank antwortet nicht. Die Knoten arbeiten mit ihrer letzten gültigen Konfiguration weiter; Änderungen werden abgelehnt.',
   'odb.behind': 'Die Datenbank ist älter als die Konfiguration der Knoten.',

@@ -103,7 +103,7 @@ export const causes = {
   'cause.restore': 'The cluster is paused because it was restored from the backup of {at}.',
   'cause.restore_test_failed': 'The last backup could not be restored in a test. Back up again, and retain the older files.',
   'cause.restore_test_no_room': 'The test restore was skipped. Free disk space on the node.',
-  'cause.restored_backlog': 'Its backlog was restored from a backup, and may already have been delivered. Decide under To do.',
+  'cause.restored_backlog': 'Its backlog was restored from an earlier state, and may already have been delivered. Decide under To do.',
   'cause.restored_run': 'The run was restored from a backup. Check the remote systems, then resume it.',
   'cause.restored_schedule': 'The cluster was restored. Resume this schedule unless the original cluster still uses it.',
   'cause.restored_source': 'Its position or remembered keys were restored from an earlier state, so it would deliver records again. Decide under To do.',

@@ -2,7 +2,7 @@ import type { Text } from '../text'
 
 export const odb = {
   'odb.accept': 'Accept this database',
-  'odb.accept.help': 'All running nodes use the database contents instead of their last known good configuration. Anything missing from the database is lost. Dead letters and retained replicas remain.',
+  'odb.accept.help': 'All running nodes use the database contents instead of their last known good configuration. Anything missing from the database is lost. Dead letters and retained replicas remain. The backlogs and sources of an older database wait for your decision under To do.',
   'odb.accepted': 'Revision {revision} is now active (previously {was}).',
   'odb.away': 'The database is unavailable. Nodes continue to serve their last known good configuration, and changes are rejected.',
   'odb.behind': 'The database is older than the configuration the nodes have served.',

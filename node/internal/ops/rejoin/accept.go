@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/hostfs"
@@ -42,6 +43,7 @@ func (m *Manager) Accept(ctx context.Context) (revision int64, lost []string, er
 	revision = m.Reconciler.Snapshot().Revision()
 	if b := m.behind(); b != nil {
 		revision = b.At
+		m.holdOlder(ctx, b)
 	}
 	changed := false
 	for _, r := range peer.AskAll(ctx, m.Nodes, acceptPath, revision, m.acceptLocally) {
@@ -58,6 +60,30 @@ func (m *Manager) Accept(ctx context.Context) (revision int64, lost []string, er
 	}
 	slices.Sort(lost)
 	return m.Reconciler.Snapshot().Revision(), slices.Compact(lost), nil
+}
+
+// holdOlder makes the backlogs and sources of an older ODB wait for a decision, before any node uses it. A failure does
+// not prevent the acceptance, which may be the only way to continue.
+func (m *Manager) holdOlder(ctx context.Context, b *odb.Behind) {
+	if b.Missing != "" || m.isUsedByOthers(b) {
+		return
+	}
+	var failure error
+	err := m.Store.Use("hold backlogs", func(s odb.Store) {
+		if db, ok := s.(pause.Database); ok {
+			failure = m.Hold(ctx, db)
+		}
+	})
+	if err = errors.Join(err, failure); err != nil {
+		m.Log.ErrorContext(ctx, "the older ODB is accepted, but its backlogs and sources may repeat work", "error", err)
+	}
+}
+
+// isUsedByOthers reports whether another node runs on the ODB that is behind this one.
+func (m *Manager) isUsedByOthers(b *odb.Behind) bool {
+	return slices.ContainsFunc(m.Nodes.Views(), func(v member.View) bool {
+		return !v.Local && v.State == cluster.Up && v.Meta.ODB && v.Meta.Revision <= b.At
+	})
 }
 
 func (m *Manager) acceptLocally(ctx context.Context) (out acceptance, err error) {
@@ -96,9 +122,7 @@ func (m *Manager) ReloadAccess(ctx context.Context) {
 // therefore revoke them. Otherwise the cached ones are the newest.
 func (m *Manager) followAccess(ctx context.Context) {
 	b := m.behind()
-	if b == nil || !slices.ContainsFunc(m.Nodes.Views(), func(v member.View) bool {
-		return !v.Local && v.State == cluster.Up && v.Meta.ODB && v.Meta.Revision <= b.At
-	}) {
+	if b == nil || !m.isUsedByOthers(b) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, retryInterval)

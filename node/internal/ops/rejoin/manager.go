@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
+	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/odb"
@@ -49,6 +50,8 @@ type Manager struct {
 	Replica    func() *replica.Store // may return nil
 	Announce   func(context.Context) // has the other nodes reload accounts and tokens
 	Log        *slog.Logger
+
+	Hold func(context.Context, pause.Database) error // see [pause.Stopped.HoldReverted]
 
 	failures sync.Map // by path: why the last merge failed
 	problems atomic.Pointer[[]odb.Problem]

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-const heldJobReason = "it would deliver again what has changed since the restored backup"
+const heldJobReason = "it would deliver again what has changed since the restored state"
 
 // ByRestore is the [odb.JobState.By] of a job that waits for a decision after a restore.
 const ByRestore = "restore"

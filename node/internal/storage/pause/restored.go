@@ -30,9 +30,9 @@ func (s Stopped) HoldRestored(ctx context.Context, backup time.Time) (held int, 
 	return channels + jobs, err
 }
 
-// HoldRescued is [Stopped.HoldRestored] for the state of a replica that is being rescued, which replaces s.ODB. The lost
-// members may have acknowledged messages and advanced positions without it.
-func (s Stopped) HoldRescued(ctx context.Context, db Database) error {
+// HoldReverted is [Stopped.HoldRestored] for a rescued replica or an accepted older database, which replaces s.ODB. It
+// may lack acknowledgements and later positions.
+func (s Stopped) HoldReverted(ctx context.Context, db Database) error {
 	s.ODB = db
 	_, err := s.HoldRestored(ctx, time.Time{})
 	return err

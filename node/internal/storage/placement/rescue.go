@@ -16,5 +16,5 @@ func (s *Stopped) ForceRecovery(ctx context.Context, dryRun bool) (api.RescuedOD
 		return api.RescuedODB{}, err
 	}
 	stopped := pause.Stopped{Dir: s.place.Dir, Remembering: s.Remembering}
-	return raftgroup.ForceRecoveryStopped(ctx, raftgroup.StoppedRescue{Dir: s.place.Dir, DSN: dsn, DryRun: dryRun, OnRescue: stopped.HoldRescued, Log: s.place.Log})
+	return raftgroup.ForceRecoveryStopped(ctx, raftgroup.StoppedRescue{Dir: s.place.Dir, DSN: dsn, DryRun: dryRun, OnRescue: stopped.HoldReverted, Log: s.place.Log})
 }

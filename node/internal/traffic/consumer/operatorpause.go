@@ -14,7 +14,7 @@ const catchUpPoll = 20 * time.Millisecond
 
 var (
 	errPausedByOperator = errors.New("its integration is paused; resume it with signalbox integrations resume")
-	errRestoredBacklog  = errors.New("its backlog was restored from a backup and may already have been delivered; decide with signalbox todo")
+	errRestoredBacklog  = errors.New("its backlog was restored from an earlier state and may already have been delivered; decide with signalbox todo")
 	errRestoredSource   = errors.New("its position or remembered keys were restored from an earlier state, so it would deliver records again; decide with signalbox todo")
 )
 
