@@ -59,7 +59,7 @@ export const todo = {
   'todo.help.parked_run.retry': 'Beseitigen Sie die Ursache und wiederholen Sie den Schritt.',
   'todo.help.parked_run.settle': 'Prüfen Sie den Schritt im Zielsystem und halten Sie das Ergebnis fest.',
   'todo.help.paused.backlog': 'Sie wurden vielleicht schon zugestellt. Eine erneute Zustellung kann eine Wirkung wiederholen oder neuere Werte überschreiben; prüfen Sie daher den Empfänger. Spätere Nachrichten warten, bis Sie entscheiden.',
-  'todo.help.paused.source': 'Was nach dem wiederhergestellten Stand abgeschlossen wurde, würde erneut verarbeitet. Das kann eine Wirkung wiederholen oder neuere Werte überschreiben. Entfernen oder überspringen Sie diese Eingaben zuerst, sofern eine Wiederholung nicht harmlos ist.',
+  'todo.help.paused.source': 'Was nach dem wiederhergestellten Stand abgeschlossen wurde, würde erneut verarbeitet. Das kann eine Wirkung wiederholen oder neuere Werte überschreiben. Entfernen oder überspringen Sie diese Eingaben zuerst, sofern eine Wiederholung nicht harmlos ist. Mit dem Schritt „Nur Änderungen“ stellt die nächste Eingabe jeden seither geänderten Datensatz erneut zu.',
   'todo.help.position_reset': 'Die Tabelle wurde möglicherweise geleert, neu angelegt oder wiederhergestellt. Der Kanal liest nichts, bis Sie entscheiden.',
   'todo.help.queue_stopped': 'Dieser Empfänger ist angehalten, und seine späteren Nachrichten warten. Es geht weiter, sobald Sie die fehlgeschlagene Nachricht korrigiert, erneut gesendet oder verworfen haben.',
   'todo.help.rejected_records': 'Korrigieren oder verwerfen Sie jeden Datensatz.',

@@ -58,7 +58,7 @@ export const todo = {
   'todo.help.parked_run.retry': 'Remove the cause, then retry.',
   'todo.help.parked_run.settle': 'Check the step in the remote system, then record what happened.',
   'todo.help.paused.backlog': 'They may already have been delivered. Delivering them again can repeat an effect or overwrite newer values, so check the receiver. Later messages wait until you decide.',
-  'todo.help.paused.source': 'It would process again what was completed after the restored state. That can repeat an effect or overwrite newer values. Remove or skip that input first, unless a repetition is harmless.',
+  'todo.help.paused.source': 'It would process again what was completed after the restored state. That can repeat an effect or overwrite newer values. Remove or skip that input first, unless a repetition is harmless. With the step “Only changes”, the next input delivers again each record that has changed since.',
   'todo.help.position_reset': 'The table may have been emptied, recreated or restored. The channel reads nothing until you decide.',
   'todo.help.queue_stopped': 'This receiver is stopped, and its later messages wait. It continues when you have corrected, resent or discarded the failed message.',
   'todo.help.rejected_records': 'Correct each record, or discard it.',
