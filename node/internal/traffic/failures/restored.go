@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/todo"
@@ -24,7 +25,9 @@ func (f *Manager) checkRestored(ctx context.Context, m api.Message, req actionRe
 	if err != nil && m.DeadLetter != "" { // other messages can be resent while the ODB is unavailable
 		return nil, fmt.Errorf("cannot check whether it predates a restore; try again when the ODB is available: %w", err)
 	}
-	if !m.At.Before(restoredAt) && m.Code != todo.CodeRestored {
+	wasSentAnyway := slices.ContainsFunc(m.History, func(a api.MessageAttempt) bool { return a.Resend })
+	lacksProgress := m.Code == todo.CodeRestored && !wasSentAnyway
+	if !m.At.Before(restoredAt) && !lacksProgress {
 		return nil, nil
 	}
 	out.Restored, out.Held = true, req.SkipOutdated
