@@ -134,6 +134,9 @@ func (n *Node) openStores() {
 		Overwritten: func(ctx context.Context, hash string) ([]string, error) {
 			return n.integrations.Overwritten(ctx, n.deployer, hash)
 		},
+		OnlyOverwrites: func(ctx context.Context, hash string) (bool, error) {
+			return n.integrations.OnlyOverwrites(ctx, n.deployer, hash)
+		},
 		RestoredAt: func(ctx context.Context) (time.Time, error) { return n.workflows.RestoredAt(ctx) },
 
 		Node:        n.cfg.Name,

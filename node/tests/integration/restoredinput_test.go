@@ -119,7 +119,9 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	s.runJob()
 	s.done(1, 0, 1)
 	partners["kept"] = s.deployStock("kept", nil, "settle: 0s", "after: keep, settle: 0s")
-	partners["aged"] = s.deployStock("aged", func(string) int { return http.StatusInternalServerError })
+	var isAgedDown atomic.Bool
+	isAgedDown.Store(true)
+	partners["aged"] = s.deployStock("aged", func(string) int { return map[bool]int{true: http.StatusInternalServerError}[isAgedDown.Load()] })
 	remembering := func(name string, source ...string) {
 		partners[name] = s.deployStock(name, nil, append(source, "steps:", "steps:\n  - changed: {key: [sku]}")...)
 	}
@@ -129,6 +131,8 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	postSync := func() nodetest.Answer {
 		return s.Do(http.MethodPost, "/sync", `{"sku":"A","qty":1}`, "Content-Type", "application/json")
 	}
+	shop := s.deployShop("keyed")
+	isKeyedUnderWay, continueKeyed := shop.hold(t, "B=1")
 	reached, proceed := make(chan struct{}), make(chan struct{})
 	partners["cut"] = s.deployStock("cut", func(sku string) int {
 		if sku != "B" || isKilled.Swap(true) {
@@ -165,11 +169,16 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	use("aged")
 	s.drop("1.csv", "sku,qty\nA,1\n")
 	s.ageFailedFile()
+	use("keyed")
+	s.drop("1.csv", "sku,price\nA,1\nB,1\nC,1\n")
+	testkit.Eventually(t, "the second price is under way", isKeyedUnderWay)
+	s.drop("2.csv", "sku,price\nC,2\n")
 	use("cut")
 	s.drop("1.csv", "sku,qty\nA,1\nB,2\n")
 	<-reached
 	process.Kill()
 	close(proceed)
+	continueKeyed()
 
 	folder, oldFiles := t.TempDir(), filepath.Join(s.Dir, "files")
 	s.must(os.WriteFile(filepath.Join(folder, "backup"), backup.Bytes(), 0o600))
@@ -181,6 +190,7 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	process, s = siteOn(t, kittest.Binary(t), s.Dir)
 	s.Traffic = process.Traffic
 
+	s.shopHas(shop, "A=1 B=1 A=1 B=1 C=1 C=2") // it only overwrites, so its file starts again
 	use("folder")
 	s.drop("2.csv", "sku,qty\nA,1\n")
 	s.awaitChannel(api.ChannelPaused)
@@ -228,6 +238,11 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 		s.followRestored(heading, "messages discard")
 	}
 	s.followRestored("correct open", "messages resend")
+	_, err := s.signalbox(s.offered("resend aged", "may have been delivered after the backup", "messages resend"))
+	s.equal("the decided resend has failed", err != nil, true)
+	isAgedDown.Store(false)
+	kittest.Must(s.signalbox(s.offered("resend aged", "once the cause is removed", "messages resend")))(t)
+	s.equal("after a plain resend", partners["aged"], "A=1")
 
 	s.hasRows(db, "SELECT sku, price FROM prices ORDER BY sku", "A,1", "B,30")
 	for name, want := range map[string]string{"resent": "A=1 B=2", "open": "A=1 B=2", "hook": "B=2", "polled": "A=1 B=2", "kept": "A=1 B=2", "cut": "A=1"} {

@@ -15,6 +15,7 @@ type Keyed struct {
 	Retains bool     // one of them retains the keys that a later input lacks
 	Queues  bool     // one of them has a queue of its own
 	Alone   bool     // an input can reach them without any other effect
+	Only    bool     // an input has no other effect, so processing it twice is harmless
 }
 
 // KeyedTargets describes a model whose code was not edited.
@@ -28,6 +29,7 @@ func KeyedTargets(m model.Model) (k Keyed) {
 		}
 	}
 	k.Alone = canRepeatAlone(m, m.Steps) && !slices.ContainsFunc(m.Targets, func(t model.Target) bool { return t.Response != "" })
+	k.Only = k.Alone && len(k.Names) == len(m.Targets)
 	return k
 }
 

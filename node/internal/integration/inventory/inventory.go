@@ -119,6 +119,12 @@ func (c *Cache) Overwritten(ctx context.Context, sources Sources, hash string) (
 	return p.Keyed.Digests, nil
 }
 
+// OnlyOverwrites returns [fingerprint.Keyed.Only] for a version of a package.
+func (c *Cache) OnlyOverwrites(ctx context.Context, sources Sources, hash string) (bool, error) {
+	p, err := c.read(ctx, hash, sources)
+	return p != nil && p.Keyed.Only, err
+}
+
 func addTriggers(snap *odb.Snapshot, byService map[string]*Integration) {
 	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
 		switch in := byService[d.S.Service]; {

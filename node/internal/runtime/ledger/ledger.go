@@ -57,6 +57,8 @@ type Config struct {
 
 	// Overwritten returns a digest of what each target with a key receives in a version of a package. It can be nil.
 	Overwritten func(ctx context.Context, hash string) ([]string, error)
+	// OnlyOverwrites reports whether a version has no other effect than writing by key. It can be nil.
+	OnlyOverwrites func(ctx context.Context, hash string) (bool, error)
 
 	// FailedFiles returns a function that reports whether a channel may still have a file among its failed ones.
 	FailedFiles func(context.Context) func(channelID, messageID string) bool
