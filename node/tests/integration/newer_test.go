@@ -115,6 +115,8 @@ func TestNewerInputWins(t *testing.T) {
 	s.sub("a late file", lateFileKeepsItsEvents)
 	s.sub("an unchanged record", unchangedRecordIsNewer)
 	s.sub("a failed request", failedRequestIsOlder)
+	s.sub("a lost response to PUT", func(s *site) { unconfirmedRequestIsNewer(s, "lost-put") })
+	s.sub("a lost response after changed", func(s *site) { unconfirmedRequestIsNewer(s, "lost-post", shopRemembers, shopPosts) })
 	s.sub("a held retry", heldRetryStaysListed)
 	s.sub("a retry after a correction", retryAfterCorrectedMapping)
 	s.sub("concurrent requests", requestsWaitPerKey)
@@ -161,6 +163,18 @@ func failedRequestIsOlder(s *site) {
 	s.sendPrices(http.StatusOK, "A=2")
 	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
 	s.shopHas(shop, "A=2 B=1")
+}
+
+func unconfirmedRequestIsNewer(s *site, name string, parts ...[]string) {
+	shop := s.deployShop(name, append(parts, shopFromRequests())...)
+	shop.refuse("A=1", http.StatusInternalServerError)
+	s.sendPrices(http.StatusBadGateway, "A=1", "B=1")
+	id := s.deadLetter()
+	shop.before.Store(new(func(string) int { panic(http.ErrAbortHandler) }))
+	s.sendPrices(http.StatusBadGateway, "A=2")
+	shop.refuse("", 0)
+	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
+	s.shopHas(shop, "B=1")
 }
 
 // Only an operator can decide whether the older request has values that the newer one lacks.

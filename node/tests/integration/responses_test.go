@@ -76,11 +76,11 @@ func (a *accountsAPI) respond(name, body string) {
 	a.bodies[name] = body
 }
 
-// keysOfAnn returns how many idempotency keys the requests for that contact had.
-func (a *accountsAPI) keysOfAnn() int {
+// keysOf returns how many idempotency keys the requests with a name had.
+func (a *accountsAPI) keysOf(name string) int {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return len(slices.Compact(slices.Sorted(slices.Values(a.keys["Ann"]))))
+	return len(slices.Compact(slices.Sorted(slices.Values(a.keys[name]))))
 }
 
 func (a *accountsAPI) String() string {
@@ -269,5 +269,5 @@ func TestKilledBetweenRequests(t *testing.T) {
 	s.name = "accounts-killed"
 	s.done(2, 0, 0)
 	s.equal("received", api, "[Acme Bolt] [Ann@1 Ann@1 Bob@2]")
-	s.equal("keys of the interrupted request", api.keysOfAnn(), 1)
+	s.equal("keys of the interrupted request", api.keysOf("Ann"), 1)
 }

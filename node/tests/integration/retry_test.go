@@ -83,7 +83,7 @@ func continueRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 	s.equal("status of another request", s.signUp(nodes[0], `{"company":"Acme","person":"Bob","age":1}`), http.StatusOK)
 	s.equal("status of the retry", s.signUp(nodes[0], signUp), http.StatusOK)
 	s.equal("received", api, "[Acme Acme] [Bob@2 Ann@1]")
-	s.equal("keys of the contact", api.keysOfAnn(), 1)
+	s.equal("keys of the contact", api.keysOf("Ann"), 1)
 	s.hasUnresolved(0)
 
 	s.equal("status of an equal order", s.signUp(nodes[1], signUp), http.StatusOK)
@@ -151,7 +151,7 @@ func retryTogether(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 	}
 	senders.Wait()
 	s.equal("accounts and contacts", fmt.Sprint(len(api.accounts), len(api.contacts)), "6 6")
-	s.equal("keys of the contacts", api.keysOfAnn(), 6)
+	s.equal("keys of the contacts", api.keysOf("Ann"), 6)
 	s.hasUnresolved(0)
 }
 
@@ -250,6 +250,20 @@ func TestRetryAfterKill(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	testkit.NoRerun(t)
 	t.Parallel()
+	t.Run("second", func(t *testing.T) {
+		s, api := retryAfterKill(t, "Ann")
+		s.equal("received", api, "[Acme] [Ann@1 Ann@1]")
+		s.equal("keys of the interrupted request", api.keysOf("Ann"), 1)
+	})
+	t.Run("first", func(t *testing.T) {
+		s, api := retryAfterKill(t, "Acme")
+		s.equal("keys of the interrupted request", api.keysOf("Acme"), 1)
+	})
+}
+
+// retryAfterKill kills the node during the request with a name, and repeats the sender's request.
+func retryAfterKill(t *testing.T, interrupted string) (*site, *accountsAPI) {
+	t.Helper()
 	binary, dir := kittest.Binary(t), testkit.DataDir(t)
 	up := func() (*nodetest.Process, *site) {
 		p := nodetest.Up(t, binary, dir)
@@ -259,7 +273,7 @@ func TestRetryAfterKill(t *testing.T) {
 	process, first := up()
 	api, kill := newAccountsAPI(), sync.OnceFunc(process.Kill)
 	api.observe = func(name string) {
-		if name == "Ann" {
+		if name == interrupted {
 			kill()
 		}
 	}
@@ -271,6 +285,5 @@ func TestRetryAfterKill(t *testing.T) {
 	_, s := up()
 	s.name = first.name
 	s.equal("status of the retry", s.signUp(s.Node, signUp), http.StatusOK)
-	s.equal("received", api, "[Acme] [Ann@1 Ann@1]")
-	s.equal("keys of the interrupted request", api.keysOfAnn(), 1)
+	return s, api
 }

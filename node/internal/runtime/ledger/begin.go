@@ -95,6 +95,8 @@ type begun struct {
 	Remapped  bool   `json:"remapped,omitempty"`
 	Replay    bool   `json:"replay,omitempty"`
 
+	Unrecorded bool `json:"unrecorded,omitempty"`
+
 	Background bool `json:"background"`
 	Upgrading  bool `json:"upgrading,omitempty"`
 }
@@ -161,6 +163,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	a.CID = a.origin.CID
 	out := begun{Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true, Background: true}
 	out.Open = len(a.open) > 0
+	out.Unrecorded = a.request.isAnonymous() && !a.stored
 	out.Upgrading = l.cfg.Snapshot().IsUnmigrated()
 	a.setAge()
 	a.beginReplay(&out)

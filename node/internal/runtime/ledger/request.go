@@ -51,6 +51,9 @@ func (r *request) isRetry() bool { return r != nil && r.fromSender && r.claimed 
 // isIdentified reports whether a sender has given the request an ID, so that a repetition is never another order.
 func (r *request) isIdentified() bool { return r != nil && r.fromSender && r.hasOwnID }
 
+// isAnonymous reports whether only its fingerprint leads a sender's retry to the run.
+func (r *request) isAnonymous() bool { return r != nil && r.fromSender && !r.hasOwnID }
+
 // isAbandoned reports whether the sender has stopped waiting.
 func (r *request) isAbandoned() bool { return r != nil && r.fromSender && !r.senderWaits() }
 

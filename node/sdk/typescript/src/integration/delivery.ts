@@ -10,9 +10,10 @@ import { isFinalKey } from "./latemapping";
 import { ledger } from "./node";
 import { type Phase, targetsOf } from "./order";
 import { dueFor, identifyResults, type Outlet, placeOf, reopenDisplaced, resultIDsOf } from "./outlet";
-import { type OutdatedRecords, reopenOverwriting, type WriteLog } from "./outdated";
+import { hasKey, type OutdatedRecords, reopenOverwriting, type WriteLog } from "./outdated";
 import type { Plan } from "./plan";
 import { type Progress, resultScope } from "./progress";
+import { detailsOf } from "./refusal";
 import type { Reopened } from "./reopened";
 import { rejectRerouted } from "./rerouted";
 import { receiptsOf, reconcile, type Resend, type ResendState } from "./resend";
@@ -270,7 +271,7 @@ export class Delivery {
     if (outlet.response) this.late!.load(outlet, items);
     for (let i = 0; i < items.length && !this.stopped; i++) {
       const item = items[i]!;
-      this.sendRecord(item, outlet);
+      this.sendRecord(item, outlet, items.length > 1 || this.ordered.length > 1);
       if (item.problem || item.incomplete || item.listed) continue;
       this.options.writeLog.addSent(outlet, outlet.index, item);
       if (this.endsAt(item, outlet)) this.options.onSent(item);
@@ -287,13 +288,15 @@ export class Delivery {
     return true;
   }
 
-  private sendRecord(item: Item, outlet: Outlet): void {
+  /** A run with `hasOthers` deliveries stores its progress anyway, so it can afford a write before the first. */
+  private sendRecord(item: Item, outlet: Outlet, hasOthers: boolean): void {
     const { resend } = this.options;
     const { ids, results, resultIDs } = dueFor(outlet, [item]);
     for (let i = 0; i < resultIDs.length; i++) {
       const id = resultIDs[i]!;
       const send = (outlet.send ??= (outlet.writer as RequestWriter).start(this.run));
       const key = this.options.reopened?.requestKey(item, outlet, id) ?? this.requestKey(item, outlet, id);
+      if ((hasOthers || resultIDs.length > 1) && !hasKey(outlet)) this.progress.record();
       this.progress.flush();
       const remembered = this.remembers ? ledger.sending({ claims: item.claims ?? [] }) : "";
       let response: unknown;
@@ -303,6 +306,7 @@ export class Delivery {
         // A resend has only this record, so its IDs do not count the equal requests of others.
         const alone = this.run.records.identify(resultScope(outlet.identity), item.results![outlet.index]!, true);
         item.requests = { ...item.requests, ...Object.fromEntries(resultIDsOf(outlet, item).map((other, j) => [alone[j], this.keyOf(other)])) };
+        if (error instanceof Unconfirmed || detailsOf(error).sent === true) this.options.writeLog.addUnconfirmed(outlet, outlet.index, item);
         if (error instanceof Unconfirmed) {
           item.unconfirmed = true;
           this.progress.any = true; // it needs an entry, even if no record is valid

@@ -88,6 +88,8 @@ export interface Begun {
   remapped?: boolean;
   /** A completed input is delivered again, only to the targets with a key, and without the keys of later input. */
   replay?: boolean;
+  /** If the node failed now, the sender's retry would start another run, with other idempotency keys. */
+  unrecorded?: boolean;
   /** Earlier runs may still be writing, so `awaitTurn` must precede the first write. */
   waits?: boolean;
   /** What a repeated input does with outdated records. */

@@ -78,6 +78,7 @@ export class WriteLog {
   private waits: boolean;
   /** The writes of the current batch. They matter if the batch turns out to have the first rejection. */
   private recent: [target: Target, index: number, items: Item[]][] = [];
+  private unconfirmed: Item[] = [];
 
   constructor(begun: Begun, progress: Progress) {
     this.progress = progress;
@@ -105,6 +106,13 @@ export class WriteLog {
     if (hasKey(target)) this.recent.push([target, index, [item]]);
   }
 
+  /** Like `addSent`, for a request that may have arrived. No older value may follow it either. */
+  addUnconfirmed(target: Target, index: number, item: Item): void {
+    const sent = { ...item }; // the item gets a problem
+    this.addSent(target, index, sent);
+    this.unconfirmed.push(sent);
+  }
+
   /** Call it once a complete input writes. It decides about every row of the mirrored tables, also those that it lacks. */
   addMirrors(targets: readonly Target[]): void {
     if (!this.watched) return;
@@ -115,11 +123,12 @@ export class WriteLog {
   /** Ends a batch. `unresolved` states that the run has rejected a record, or has failed. */
   endBatch(unresolved: boolean, finished: Item[] = []): void {
     this.watched ||= unresolved;
-    const { recent } = this;
+    const { recent, unconfirmed } = this;
     this.recent = [];
+    this.unconfirmed = [];
     if (!this.watched) return;
     for (const [target, index, items] of recent) this.add(target, index, items);
-    const { keys, owners } = changedKeysOf(finished);
+    const { keys, owners } = changedKeysOf(finished.concat(unconfirmed));
     if (owners.length > 0) (this.progress.pending.written ??= []).push(keys);
   }
 }

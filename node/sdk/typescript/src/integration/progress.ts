@@ -27,6 +27,7 @@ export class Progress {
   private newResponses: Commit["responses"];
   private targets: Identity[] = [];
   private targetsChanged = false;
+  private isRecorded = false;
   private confirmed: Set<Identity> | undefined;
 
   constructor(begun: Begun) {
@@ -113,6 +114,12 @@ export class Progress {
   saveTargets(): void {
     this.targetsChanged = true;
     this.commit({ marks: [{ scope: intentScope, ids: [] }] });
+  }
+
+  /** Lets a sender's retry find the run after a crash. The first delivery has that effect too, but only once it is confirmed. */
+  record(): void {
+    if (this.begun.unrecorded && !this.any && !this.isRecorded) this.saveTargets();
+    this.isRecorded = true;
   }
 
   /** Stores the new marks and the counts. Call it before each delivery, so that a crash repeats at most one. */
