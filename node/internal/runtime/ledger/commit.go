@@ -233,6 +233,7 @@ func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
 		_ = l.saveWith(ctx, a.progress, l.writeInGroup) // retried in the background
 	}
 	l.publish(a, integrations.RunDone, "")
+	l.listFile(ctx, a)
 	return nil
 }
 

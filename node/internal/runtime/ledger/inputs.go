@@ -69,6 +69,17 @@ func (a *attempt) deliveredInput(state string) *DeliveredInput {
 	}
 }
 
+// listFile stores the completed input of an attempt before its file is moved. If a crash lost that entry, the replay of
+// an older file would overwrite its keys.
+func (l *Ledger) listFile(ctx context.Context, a *attempt) {
+	if a.turn == nil || a.file == "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
+	defer cancel()
+	_ = l.flush(ctx) // retried in the background
+}
+
 func (a *attempt) isCorrected() bool {
 	return a.call.Exchange != nil && a.call.Exchange.Correction != nil
 }
@@ -155,7 +166,8 @@ func (s *activity) deliveries() Deliveries {
 func (s *activity) addInputs(p *updates) {
 	hasGap := !p.droppedAt.IsZero()
 	for _, u := range p.list {
-		if u.input != nil || u.replayOf != "" {
+		hasReplayed := u.replayOf != "" && u.Counts.Written+u.Counts.Removed > 0 // one that finds unknown keys writes nothing
+		if u.input != nil || hasReplayed {
 			s.Deliveries = s.deliveries()
 			s.Deliveries.Through = instant.Latest(s.Deliveries.Through, u.Started)
 		}

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/integrations"
 )
 
 func TestAClockThatIsBehindGivesNoOlderAge(t *testing.T) {
@@ -71,5 +72,25 @@ func TestARunThatOverwritesNeedsTheODB(t *testing.T) {
 	err := r.mirrorAttempt(r.message("1"))
 	if failure := service.AsError(err); err == nil || failure.Code != service.CodeBusy || !strings.Contains(failure.Message, "ODB is unavailable") {
 		t.Errorf("got %v; want an error with which the message waits", err)
+	}
+}
+
+func TestAFileIsListedBeforeItsCallEnds(t *testing.T) {
+	r := newRig(t)
+	r.loadFile("1", "a")
+	r.restart()
+	all, err := r.ledger.Deliveries(t.Context())
+	r.must(err)
+	if got := all["stock"].Inputs; len(got) != 1 || got[0].File != "1" {
+		t.Errorf("got the inputs %v after a crash; want the file", got)
+	}
+}
+
+func TestAFailedReplayAccountsForNoWrites(t *testing.T) {
+	var s activity
+	failed := integrations.Run{ID: "replay", State: integrations.RunFailed, Started: time.Unix(1, 0)}
+	s.addInputs(&updates{list: []update{{listedRun: listedRun{Run: failed}, replayOf: "run"}}})
+	if got := s.Deliveries.Through; !got.IsZero() {
+		t.Errorf("the list accounts for the writes until %v", got)
 	}
 }
