@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -244,6 +246,35 @@ func (s *site) giveUpOn(n *nodetest.Node, body string) {
 	defer cancel()
 	_, err := nodetest.TryDo(ctx, http.MethodPost, n.Traffic+"/"+s.name, body, "Content-Type", "application/json")
 	s.equal("the request has timed out", err != nil, true)
+}
+
+// The retry cannot find the first request, so each is a failed message.
+func TestRetryWithoutTheODB(t *testing.T) {
+	t.Parallel()
+	s, api := newSite(t), newAccountsAPI()
+	s.serve("crm", "retries: 0", api.ServeHTTP)
+	s.deploySignUps([]*nodetest.Node{s.Node})
+	api.fail("Acme", http.StatusInternalServerError)
+	s.equal("status", s.signUp(s.Node, signUp), http.StatusBadGateway)
+	first := s.hasUnresolved(1)[0]
+	api.fail("Acme", 0)
+
+	file := filepath.Join(s.Dir, "odb.sqlite")
+	move := func(from, to, state string) {
+		s.must(os.Rename(from, to))
+		s.becomes("the ODB", state, func() (any, error) {
+			status, err := s.API.Status(t.Context())
+			return status.ODB.State, err
+		})
+	}
+	move(file, file+".away", "behind")
+	s.equal("status of the retry", s.signUp(s.Node, signUp), http.StatusServiceUnavailable)
+	move(file+".away", file, "up")
+
+	retry := slices.DeleteFunc(s.hasUnresolved(2), func(id string) bool { return id == first })
+	s.equal("the first resend", s.resendOne(client.Resend{IDs: []string{first}}).Outcome, "done")
+	s.equal("the second resend is held back", s.resendOne(client.Resend{IDs: retry}).Held, true)
+	s.equal("received", api, "[Acme] [Ann@1]")
 }
 
 func TestRetryAfterKill(t *testing.T) {

@@ -3,6 +3,7 @@ package ledger
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -21,9 +22,10 @@ const (
 	statusClientGone = 499
 )
 
-// errEqualDelivered holds back the resend of a failed request.
-var errEqualDelivered = errors.New("it was held back, because an identical request has since been delivered; " +
-	"discard the message, or resend it anyway to deliver it a second time")
+// errHeldBack starts the error of a resend that would repeat an identical request.
+var errHeldBack = errors.New("it was held back, because")
+
+const heldAdvice = "discard the message, or resend it anyway to deliver it a second time"
 
 // request connects the attempts at a synchronous request: the first, the sender's identical retries, and resends.
 // The lock of its progress guards it.
@@ -90,7 +92,7 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 	}
 	c.AtEnd(func() { l.endRequest(context.WithoutCancel(ctx), a) })
 	switch {
-	case errors.Is(err, errEqualDelivered):
+	case errors.Is(err, errHeldBack):
 		return service.Errorf(http.StatusUnprocessableEntity, todo.CodeHeldBack, "%v", err)
 	case err != nil:
 		return unavailable(err)
@@ -125,11 +127,18 @@ func (a *attempt) announcedKeys() []uint64 {
 	return slices.Collect(maps.Keys(a.turn.keys))
 }
 
-// checkDelivered holds back the unchanged resend of a request if an identical one has since succeeded.
-func (a *attempt) checkDelivered(entry requestEntry) error {
+// checkEqualRequests holds back the unchanged resend of a request that may repeat an identical one. entries are those
+// of its fingerprint, oldest first.
+func (a *attempt) checkEqualRequests(entries []requestEntry) error {
 	resend := a.control.Resend
-	if resend != nil && resend.SkipOutdated && !a.isCorrected() && !entry.Delivered.IsZero() {
-		return errEqualDelivered
+	own := slices.IndexFunc(entries, func(entry requestEntry) bool { return entry.Key == a.key })
+	switch {
+	case resend == nil || !resend.SkipOutdated || a.isCorrected() || own < 0:
+		return nil
+	case !entries[own].Delivered.IsZero():
+		return fmt.Errorf("%w an identical request has since been delivered; %s", errHeldBack, heldAdvice)
+	case entries[own].Unchecked && own > 0:
+		return fmt.Errorf("%w it may be the retry of an identical request that failed earlier; %s", errHeldBack, heldAdvice)
 	}
 	return nil
 }

@@ -39,12 +39,17 @@ func (l *Ledger) tryClaim(ctx context.Context, a *attempt) error {
 		}
 	}
 	if l.cfg.ODBDown() {
+		r.entry.Unchecked = true
 		return nil // resume decides whether it can run without the ODB
 	}
 	entries, err := l.listRequests(ctx, a.integration, r.fingerprint)
 	if err != nil && r.fromSender {
+		r.entry.Unchecked = true
 		return nil //nolint:nilerr // as above
 	} else if err != nil {
+		return err
+	}
+	if err := a.checkEqualRequests(entries); err != nil {
 		return err
 	}
 	open, err := l.openRequests(ctx, a, entries)
@@ -101,9 +106,6 @@ func (l *Ledger) openRequests(ctx context.Context, a *attempt, entries []request
 // claim stores an attempt as the one that processes the run of an entry.
 func (l *Ledger) claim(ctx context.Context, a *attempt, entry requestEntry) error {
 	r := a.request
-	if err := a.checkDelivered(entry); err != nil {
-		return err
-	}
 	next := entry
 	next.Node, next.Call = l.cfg.Node, r.entry.Call
 	if r.fromSender {

@@ -26,10 +26,11 @@ type requestEntry struct {
 
 	RequestID string    `json:"request_id"`
 	Started   time.Time `json:"started"`
-	Sent      time.Time `json:"sent"`               // when the sender last tried
-	Call      string    `json:"call"`               // differs for each attempt
-	Node      string    `json:"node,omitempty"`     // until that attempt has ended
-	Delivered time.Time `json:"delivered,omitzero"` // when an identical request succeeded in another run
+	Sent      time.Time `json:"sent"`                // when the sender last tried
+	Call      string    `json:"call"`                // differs for each attempt
+	Node      string    `json:"node,omitempty"`      // until that attempt has ended
+	Delivered time.Time `json:"delivered,omitzero"`  // when an identical request succeeded in another run
+	Unchecked bool      `json:"unchecked,omitempty"` // the ODB was unavailable, so it may be the retry of an earlier entry
 
 	// Of an integration that overwrites by key. Without keys, the run may write any.
 	Age  int64    `json:"age,omitempty"`
