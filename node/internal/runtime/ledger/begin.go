@@ -271,16 +271,22 @@ func (a *attempt) hasStableID() bool {
 
 func newRunID() string { return digest(odb.NewID())[:runIDLength] }
 
-// resume continues the run of earlier attempts, if there is one.
-func (l *Ledger) resume(ctx context.Context, a *attempt) (err error) {
+// saveEarlierAttempt stores the progress of a run that only this node has. It returns that progress, or nil.
+func (l *Ledger) saveEarlierAttempt(ctx context.Context, a *attempt) (unsaved *progress, err error) {
 	l.mu.Lock()
-	unsaved := l.unsaved[a.key]
+	unsaved = l.unsaved[a.key]
 	l.mu.Unlock()
 	if l.cfg.ODBDown() {
 		err = errODBDown
 	} else if unsaved != nil {
 		err = l.saveEnded(ctx, unsaved)
 	}
+	return unsaved, err
+}
+
+// resume continues the run of earlier attempts, if there is one.
+func (l *Ledger) resume(ctx context.Context, a *attempt) error {
+	unsaved, err := l.saveEarlierAttempt(ctx, a)
 	var h header
 	if err == nil {
 		h, err = l.findHeader(ctx, a)

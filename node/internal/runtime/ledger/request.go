@@ -76,6 +76,9 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 	if r.fromSender {
 		r.fingerprint = fingerprintOf(c)
 	} else {
+		if _, err := l.saveEarlierAttempt(ctx, a); err != nil {
+			return unavailable(err)
+		}
 		var h header
 		if _, err := l.read(ctx, progressCursor(a.integration), headerID(a.key), &h); err != nil {
 			return unavailable(err)
