@@ -61,7 +61,7 @@ func parseTodo(text string) (items []todoItem) {
 		}
 		item := todoItem{text: paragraph}
 		var commands []string
-		sendsAnyway := item.isRestoredInsert()
+		sendsAnyway := item.isRestoredInsert() || item.isRestoredInput()
 		for line := range strings.SplitSeq(paragraph+"\n", "\n") {
 			command, isCommand := strings.CutPrefix(line, "    ")
 			switch {
@@ -85,6 +85,13 @@ func (item todoItem) resumes() bool { return strings.HasPrefix(item.text, "resum
 func (item todoItem) isRestoredInsert() bool {
 	heading, _, _ := strings.Cut(item.text, ":")
 	return strings.Contains(heading, feedNames[orderFeed]) && strings.Contains(item.text, "may have been delivered after the backup")
+}
+
+// isRestoredInput reports whether an item asks about whole inputs with keys from before the restore. Sending them
+// anyway must spare newer values the first time, so no two steps may do so at once.
+func (item todoItem) isRestoredInput() bool {
+	isNew := strings.HasPrefix(item.text, "resend ") && !strings.Contains(item.text, "held back")
+	return isNew && !item.isRestoredInsert() && strings.Contains(item.text, "may have been delivered after the backup")
 }
 
 // identity is the same in the next list unless the item has changed.
@@ -131,7 +138,7 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 // resend follows the first choice of a feed's items, whether or not their cause is removed.
 func (o *operator) resend(f *feed) {
 	for _, item := range o.recentList() {
-		if len(item.choices) > 0 && o.feedOf(item) == f {
+		if len(item.choices) > 0 && o.feedOf(item) == f && !item.isRestoredInput() {
 			o.follow(item, 0)
 		}
 	}

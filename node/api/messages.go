@@ -214,7 +214,7 @@ type Resent struct {
 
 	Outdated      int  `json:"outdated,omitempty" jsonschema:"number of its records whose key later input has written, or may have written"`
 	MayBeOutdated bool `json:"may_be_outdated,omitempty" jsonschema:"later input has written records, but their keys were not compared: this is a dry run, or they are not known"`
-	Held          bool `json:"held,omitempty" jsonschema:"its outdated records were held back or, without outdated, an identical request has since been delivered; discard the message, or resend it with overwrite_newer"`
+	Held          bool `json:"held,omitempty" jsonschema:"its outdated records were held back or, without outdated, an identical request has or may have been delivered; discard the message, or resend it with overwrite_newer"`
 
 	Restored bool `json:"restored,omitempty" jsonschema:"it predates a restore, and may have been delivered after the backup; without overwrite_newer, it is held back as a whole"`
 

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	ifDelivered    = "if it did, or the receiver has newer values:"
-	ifNotDelivered = "if not, send them anyway, once the cause is removed:"
+	ifDelivered    = "if it did, or it delivered newer values:"
+	ifNotDelivered = "if not, send them anyway, once the cause is removed; records that are known to be outdated need a second decision:"
 )
 
 var restoredAdvice = choose("those from before the restore may have been delivered after the backup; check whether the original cluster delivered them")

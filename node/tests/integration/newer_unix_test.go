@@ -3,6 +3,8 @@
 package integration_test
 
 import (
+	"context"
+	"fmt"
 	"net/http"
 	"sync"
 	"testing"
@@ -13,6 +15,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/odb"
 )
 
 func TestNewerInputWinsOnThreeNodes(t *testing.T) {
@@ -20,11 +23,7 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	t.Parallel()
 	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 3, ODB: "replicated", Fixed: true, TestClocks: true})
 	fleet.Boxes[1].SetClock(20 * time.Second)
-	var sites []*site
-	for _, b := range fleet.Boxes {
-		info := node.Info{Dir: b.Dir, Control: b.Control, Traffic: b.Traffic, CA: b.CA, Token: b.Token}
-		sites = append(sites, siteOf(t, &nodetest.Node{T: t, API: b.API, Info: info}))
-	}
+	sites := sitesOf(t, fleet)
 	deploy := func(name string, parts ...[]string) *shopAPI {
 		shop := sites[0].deployShop(name, append(parts, shopFromRequests())...)
 		fleet.Level("the deployment")
@@ -91,4 +90,92 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	// Its retry is the newest input, and delivers only the rest.
 	sites[1].sendPrices(http.StatusOK, "A=1")
 	sites[0].shopHas(shop, "B=1 +B=1 A=2 +A=2 +A=1 A=1")
+
+	// Such a request is still newer than one that has failed before it.
+	shop = deploy("late")
+	shop.refuse("A=1", http.StatusInternalServerError)
+	sites[0].sendPrices(http.StatusBadGateway, "A=1", "C=1")
+	id = sites[0].deadLetter()
+	hasArrived, proceed = shop.hold(t, "B=1")
+	sender.Go(func() { sites[0].sendPrices(http.StatusOK, "B=1") })
+	testkit.Eventually(t, "the first node has the turn", hasArrived)
+	sites[2].giveUpOn(sites[2].Node, pricesJSON("A=2"))
+	proceed()
+	sender.Wait()
+	sites[0].shopHas(shop, "B=1 A=2")
+	sites[0].resentAs(sites[0].resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
+	sites[0].shopHas(shop, "B=1 A=2 C=1")
+}
+
+// The first node lacks a quorum, so the retries on the others cannot find its requests.
+func TestRetryAfterANodeWithoutTheODB(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 3, ODB: "replicated", Fixed: true})
+	sites := sitesOf(t, fleet)
+	s, api := sites[0], newAccountsAPI()
+	s.serve("crm", "retries: 0", api.ServeHTTP)
+	s.deploySignUps([]*nodetest.Node{s.Node})
+	fleet.Level("the deployment")
+	const identified = `{"company":"Bolt","person":"Bob","age":1}`
+
+	// The ODB returns after the sender has given up.
+	const slow = `{"company":"Core","person":"Cy","age":1}`
+	fleet.Boxes[1].Freeze()
+	fleet.Boxes[2].Freeze()
+	ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
+	defer cancel()
+	_, _ = nodetest.TryDo(ctx, http.MethodPost, s.Traffic+"/"+s.name, slow, "Content-Type", "application/json")
+	fleet.Boxes[1].Thaw()
+	fleet.Boxes[2].Thaw()
+	s.hasUnresolved(1)
+	s.equal("received before the retry", api, "[] []")
+	testkit.Eventually(t, "the retry succeeds", func() bool { return s.signUp(sites[1].Node, slow) == http.StatusOK })
+	s.equal("received after the retry", api, "[Core] [Cy@1]")
+	s.hasUnresolved(0)
+
+	fleet.Boxes[1].Freeze()
+	fleet.Boxes[2].Freeze()
+	testkit.Eventually(t, "the ODB is unavailable", func() bool {
+		status, err := s.API.Status(t.Context())
+		return err == nil && status.ODB.State != "up"
+	})
+	s.equal("status without an ID", s.signUp(s.Node, signUp), http.StatusServiceUnavailable)
+	s.equal("status with an ID", s.signUp(s.Node, identified, "Idempotency-Key", "1"), http.StatusServiceUnavailable)
+	fleet.Boxes[0].Freeze()
+	fleet.Boxes[1].Thaw()
+	fleet.Boxes[2].Thaw()
+	testkit.Eventually(t, "the others have the ODB", func() bool {
+		_, err := sites[1].API.CreateJoinToken(t.Context(), client.CreateJoinToken{})
+		status, statusErr := sites[1].API.Status(t.Context())
+		return err == nil && statusErr == nil && status.ODB.State == "up"
+	})
+	s.equal("status of the retry without an ID", s.signUp(sites[1].Node, signUp), http.StatusOK)
+	s.equal("status of the retry with an ID", s.signUp(sites[1].Node, identified, "Idempotency-Key", "1"), http.StatusOK)
+	received := api.String()
+	fleet.Boxes[0].Thaw()
+	fleet.Level("the thaw")
+
+	outcomes := map[string]int{}
+	for _, id := range s.hasUnresolved(2) {
+		testkit.Eventually(t, "the resend has the ODB", func() bool {
+			got := s.resendOne(client.Resend{IDs: []string{id}, Key: odb.NewID()})
+			outcomes[fmt.Sprint(got.Outcome, " ", got.Held)]++
+			return got.Outcome != "failed"
+		})
+	}
+	s.equal("held and completed resends", fmt.Sprint(outcomes["refused true"], outcomes["done false"]), "1 1")
+	s.equal("received", api, received)
+	for _, name := range []string{"Acme", "Ann", "Bolt", "Bob"} {
+		s.equal("keys of "+name, api.keysOf(name), 1)
+	}
+}
+
+func sitesOf(t *testing.T, fleet *nodetest.Fleet) (sites []*site) {
+	t.Helper()
+	for _, b := range fleet.Boxes {
+		info := node.Info{Dir: b.Dir, Control: b.Control, Traffic: b.Traffic, CA: b.CA, Token: b.Token}
+		sites = append(sites, siteOf(t, &nodetest.Node{T: t, API: b.API, Info: info}))
+	}
+	return sites
 }

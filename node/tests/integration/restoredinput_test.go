@@ -131,6 +131,7 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	postSync := func() nodetest.Answer {
 		return s.Do(http.MethodPost, "/sync", `{"sku":"A","qty":1}`, "Content-Type", "application/json")
 	}
+	overtaken := s.deployShop("overtaken")
 	shop := s.deployShop("keyed")
 	isKeyedUnderWay, continueKeyed := shop.hold(t, "B=1")
 	reached, proceed := make(chan struct{}), make(chan struct{})
@@ -169,6 +170,11 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	use("aged")
 	s.drop("1.csv", "sku,qty\nA,1\n")
 	s.ageFailedFile()
+	use("overtaken")
+	overtaken.refuse("A=1", http.StatusInternalServerError)
+	s.drop("1.csv", "sku,price\nA,1\nB,1\n")
+	s.ageFailedFile()
+	overtaken.refuse("", 0)
 	use("keyed")
 	s.drop("1.csv", "sku,price\nA,1\nB,1\nC,1\n")
 	testkit.Eventually(t, "the second price is under way", isKeyedUnderWay)
@@ -243,6 +249,15 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	isAgedDown.Store(false)
 	kittest.Must(s.signalbox(s.offered("resend aged", "once the cause is removed", "messages resend")))(t)
 	s.equal("after a plain resend", partners["aged"], "A=1")
+
+	// The first decision delivers the other keys of a file, and only the second overwrites a newer value.
+	use("overtaken")
+	s.drop("2.csv", "sku,price\nA,2\n")
+	s.shopHas(overtaken, "A=2")
+	s.followRestored("resend overtaken", "messages resend")
+	s.shopHas(overtaken, "A=2 B=1")
+	kittest.Must(s.signalbox(s.offered("resend overtaken", "later input has written its key", "messages resend")))(t)
+	s.shopHas(overtaken, "A=2 B=1 A=1")
 
 	s.hasRows(db, "SELECT sku, price FROM prices ORDER BY sku", "A,1", "B,30")
 	for name, want := range map[string]string{"resent": "A=1 B=2", "open": "A=1 B=2", "hook": "B=2", "polled": "A=1 B=2", "kept": "A=1 B=2", "cut": "A=1"} {

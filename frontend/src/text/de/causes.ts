@@ -166,6 +166,8 @@ export const causes = {
   'phrase.rerun.signals': 'Frühere Signale und Freigaben gelten nicht mehr und müssen erneut gesendet werden: {names}',
   'phrase.rerun.steps': 'Diese Schritte haben keine Rücknahme und werden ein zweites Mal ausgeführt: {names}',
   'phrase.resend.contradicts': 'Es wurde nichts gesendet, weil dies Daten ändert, die bereits an {names} zugestellt wurden und dort korrigiert werden müssen. Wählen Sie im Korrekturformular, ob dieses Ziel übersprungen wird oder auch die neuen Werte erhält.',
+  'phrase.request.yielded': 'Nichts wurde zugestellt, weil die ODB langsam war und der Absender aufgegeben hat. Er hat die Anfrage vielleicht an einem anderen Knoten wiederholt.',
+  'phrase.resend.equal.possible': 'Die Anfrage wurde zurückgehalten, weil der Absender sie vielleicht mit einer identischen zugestellt hat. Prüfen Sie den Empfänger, bevor Sie sie trotzdem senden.',
   'phrase.resend.equal': 'Die Anfrage wurde zurückgehalten, weil inzwischen eine identische zugestellt wurde. „Trotzdem senden“ stellt sie ein zweites Mal zu.',
   'phrase.resend.newer': 'Spätere Eingaben haben Datensätze geschrieben. War dieser darunter, kann erneutes Senden neuere Werte überschreiben.',
   'phrase.resend.restored': 'Der Eintrag ist älter als die Wiederherstellung und wurde vielleicht nach der Sicherung zugestellt.',

@@ -165,6 +165,8 @@ export const causes = {
   'phrase.rerun.signals': 'Earlier signals and approvals no longer count, and must be sent again: {names}',
   'phrase.rerun.steps': 'These steps have no undo, and happen a second time: {names}',
   'phrase.resend.contradicts': 'Nothing was sent, because this changes data that was already delivered to {names}, and must be corrected there. In the correction form, choose whether that target is skipped or also gets the new values.',
+  'phrase.request.yielded': 'Nothing was delivered, because the ODB was slow and the sender has given up. It may have repeated the request on another node.',
+  'phrase.resend.equal.possible': 'It was held back, because its sender may have delivered it with an identical request. Check the receiver before you send it anyway.',
   'phrase.resend.equal': 'It was held back, because an identical request has since been delivered. Sending it anyway delivers it a second time.',
   'phrase.resend.newer': 'Later input has written records. If it included this one, a resend can overwrite newer values.',
   'phrase.resend.restored': 'It predates the restore, and may have been delivered after the backup.',

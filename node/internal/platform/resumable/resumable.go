@@ -40,7 +40,8 @@ type File struct {
 // Resend is an operator's request to process a message again. The service sets its results before its call ends.
 type Resend struct {
 	Failed       time.Time // when the earlier attempt started
-	SkipOutdated bool      // hold back the records whose key later input has written
+	Code         string    // of its error, if it has failed
+	SkipOutdated bool      // hold back the records whose key later input has written; the service can turn it on
 
 	Replay *Replay // can be nil
 

@@ -59,6 +59,9 @@ type attempt struct {
 	watched    bool      // see [watchID]
 	remembers  bool      // the integration has the step changed
 
+	overrules   bool // the operator sends it anyway, although it may have been delivered
+	lacksWrites bool // a restore may have lost the keys of later input
+
 	mirror     *mirrorRun // set if its input is a complete one
 	notRemoved *integrations.NotRemoved
 	habit      *endHabit // set at the end of its first text
@@ -167,6 +170,10 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	out.Upgrading = l.cfg.Snapshot().IsUnmigrated()
 	a.setAge()
 	a.beginReplay(&out)
+	if err := l.checkRestoredInput(ctx, a); err != nil {
+		return nil, unavailable(err)
+	}
+	a.spareNewerValues()
 	outcomes.Of(c).BeginRun(l.mailRun(a))
 	if a.claim != nil {
 		var err error
@@ -255,7 +262,7 @@ func (l *Ledger) newAttempt(ctx context.Context, c *service.Call, name string) *
 		a.FileChannel, a.FileMessage = a.channelID, c.Message.ID
 	}
 	a.ID = a.key[:runIDLength]
-	if a.direct || a.control.Repeat {
+	if a.direct && !isSynchronousRequest(c) || a.control.Repeat {
 		a.ID = newRunID()
 	}
 	return a

@@ -197,6 +197,9 @@ func (l *Ledger) checkpoint(ctx context.Context, a *attempt, hasRejected bool) e
 			return unavailable(err)
 		}
 	}
+	if err := a.yieldToRetry(); err != nil {
+		return err
+	}
 	if hasRejected && a.Rejected > MaxRejected {
 		return errTooManyRejected()
 	}

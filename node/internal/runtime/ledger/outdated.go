@@ -59,7 +59,7 @@ func (a *attempt) setAge() {
 		a.Started = cmp.Or(resend.Failed, a.Started)
 		a.read, a.isRepeated = a.Started, true
 	case !a.isRepeated && mayBeSuperseded:
-		a.Age, a.isRepeated = max(a.turn.known, 1), true
+		a.Age, a.LateAge, a.isRepeated = max(a.turn.known, 1), a.turn.tenure.lateAge(), true
 	case !a.isRepeated, a.request.isRenewed() && !mayBeSuperseded:
 		a.Age = a.newAge()
 	}
@@ -70,6 +70,18 @@ func (a *attempt) setAge() {
 		a.read = time.UnixMicro(a.Age)
 	default:
 		a.read = a.Started
+	}
+}
+
+// writeAge returns the age under which the attempt logs its keys. It is unknown whether a request whose sender has gone
+// precedes the input of other nodes, so each counts as later than the other.
+func (a *attempt) writeAge() int64 { return max(a.read.UnixMicro(), a.LateAge) }
+
+// spareNewerValues makes an operator decide one question at a time. Sending an input that may have been delivered
+// overwrites newer values only after a resend has reported them.
+func (a *attempt) spareNewerValues() {
+	if a.overrules && a.turn != nil && !a.HasHeld {
+		a.control.Resend.SkipOutdated = true
 	}
 }
 
@@ -124,7 +136,7 @@ func (l *Ledger) endWrites(ctx context.Context, a *attempt) {
 func (a *attempt) noteWritten() {
 	hasWritten := a.Counts.Written+a.Counts.Removed > 0 || a.remembers && a.Counts.Skipped > 0
 	if a.turn != nil && hasWritten {
-		a.turn.tenure.noteWritten(a.read.UnixMicro())
+		a.turn.tenure.noteWritten(a.writeAge())
 	}
 }
 
@@ -141,6 +153,7 @@ func (l *Ledger) logWrites(ctx context.Context, a *attempt, in commitArgs) {
 	if resend := a.control.Resend; resend != nil && in.Outdated != nil {
 		resend.Outdated.Store(in.Outdated.Records)
 		resend.Uncertain.Store(in.Outdated.Uncertain)
+		a.HasHeld = a.HasHeld || !a.lacksWrites
 	}
 	if len(in.Rejected) > 0 || in.End != nil && in.End.Error != nil && a.call.Job == nil {
 		l.startWatch(ctx, a)
@@ -151,7 +164,7 @@ func (l *Ledger) logWrites(ctx context.Context, a *attempt, in commitArgs) {
 	written := writes{}
 	for _, table := range in.Written {
 		for i, key := range table.Keys[:min(len(table.Keys), len(table.Lines))] {
-			written.add(keyDigest(table.Table, key), a.positionOf(table.Lines[i]))
+			written.add(keyDigest(table.Table, key), position{a.writeAge(), a.positionOf(table.Lines[i]).line})
 		}
 	}
 	l.log(ctx, a, written)
@@ -167,7 +180,7 @@ func (l *Ledger) compareAndLog(ctx context.Context, a *attempt, in compareArgs) 
 	skipped, index := writes{}, 0
 	for key := range recordops.Digests(in.Digests) {
 		if _, hasPassed := slices.BinarySearch(compared.Passed, index); !hasPassed {
-			skipped.add(key, position{micros: a.read.UnixMicro()})
+			skipped.add(key, position{micros: a.writeAge()})
 		}
 		index++
 	}
@@ -205,13 +218,9 @@ func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMes
 		}
 		out.Uncertain = last.UnixMicro() > own.micros
 	}
-	if a.control.Resend != nil && in.After == 0 && !out.Uncertain {
-		if out.Uncertain, err = l.predatesRestore(ctx, a.read); err != nil {
-			return nil, unavailable(err)
-		}
-	}
+	out.Uncertain = out.Uncertain || a.lacksWrites && in.After == 0
 	err = l.withWrites(ctx, a.integration, func(log *loadedWrites) {
-		isLater := func(key uint64) bool { return log.writes[key].compare(own) > 0 }
+		isLater := func(key uint64) bool { return log.writes[key].compare(own) > 0 && log.writes[key].micros != a.LateAge }
 		out.Uncertain = out.Uncertain || isLater(unknownKey) && log.writes[unknownKey].micros > a.replayedThrough().UnixMicro()
 		isReplaced := isLater(keyDigest(in.Table, allKeys))
 		for i, key := range in.Keys {

@@ -48,7 +48,7 @@ func (r *rig) failFile(name string) { r.process(name, nil, ending{Error: new("fa
 
 func (r *rig) wantOutdated(name, want string, keys ...string) {
 	r.t.Helper()
-	if got := fmt.Sprint(r.process(name, &resumable.Resend{}, ending{Error: new("held")}, keys...)); got != want {
+	if got := fmt.Sprint(r.process(name, &resumable.Resend{SkipOutdated: true}, ending{Error: new("held")}, keys...)); got != want {
 		r.t.Errorf("%s: got the outdated keys %s; want %s", name, got, want)
 	}
 }

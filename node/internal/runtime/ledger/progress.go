@@ -76,8 +76,12 @@ type header struct {
 	Allocated int                 `json:"allocated,omitempty"` // chunks, including those of an earlier run of the message
 
 	// Only if the integration overwrites by key.
-	Age     int64  `json:"age,omitempty"`     // see [ageState]
-	Version string `json:"version,omitempty"` // of the package with which the run began
+	Age     int64  `json:"age,omitempty"`      // see [ageState]
+	LateAge int64  `json:"late_age,omitempty"` // see [attempt.writeAge]
+	Version string `json:"version,omitempty"`  // of the package with which the run began
+
+	Restored time.Time `json:"restored,omitzero"`  // the restore despite which an operator has sent the input
+	HasHeld  bool      `json:"has_held,omitempty"` // see [attempt.spareNewerValues]
 
 	Request string `json:"request,omitempty"` // the fingerprint, while it has a [requestEntry]
 
@@ -161,6 +165,9 @@ func (l *Ledger) saveWith(ctx context.Context, p *progress, write func(context.C
 	}
 	p.header, p.newMarks, p.stored, p.dirty = next, marks{}, true, false
 	p.newResponses = nil
+	if p.request != nil {
+		p.request.wasMissed()
+	}
 	return nil
 }
 
@@ -223,7 +230,8 @@ func (l *Ledger) saveEnded(ctx context.Context, p *progress) error {
 	if p.dirty {
 		var current header
 		_, err := l.read(ctx, progressCursor(p.integration), headerID(p.key), &current)
-		if err == nil && (p.unread || !current.Updated.After(p.Updated)) {
+		isCompleted := current.Done && current.ID == p.ID
+		if err == nil && (p.unread && !isCompleted || !p.unread && !current.Updated.After(p.Updated)) {
 			err = l.save(ctx, p)
 		}
 		if err != nil {

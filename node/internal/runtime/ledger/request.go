@@ -3,29 +3,23 @@ package ledger
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
-	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"signalbox.internal/lb/front"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/todo"
 	"signalbox.internal/odb"
 )
 
 const (
 	retryWindow    = 24 * time.Hour // in which an identical request is a retry
+	lateEntry      = time.Second    // after the arrival of its request
 	maxRequestKeys = 200            // of one entry
 
 	statusClientGone = 499
 )
-
-// errHeldBack starts the error of a resend that would repeat an identical request.
-var errHeldBack = errors.New("it was held back, because")
-
-const heldAdvice = "discard the message, or resend it anyway to deliver it a second time"
 
 // request connects the attempts at a synchronous request: the first, the sender's identical retries, and resends.
 // The lock of its progress guards it.
@@ -38,6 +32,10 @@ type request struct {
 	writtenKeys func() []uint64 // nil if entry has them
 	deactivate  func()
 	isAnnounced func() bool // ends [Ledger.announceIfSlow], and reports whether it has stored the entry
+
+	// wasMissed reports whether the entry was stored so late that a retry on another node may have missed it. Its first
+	// call, which follows that write, decides.
+	wasMissed func() bool
 
 	entry      requestEntry
 	claimed    bool           // it continues the run of an earlier attempt
@@ -71,8 +69,9 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 	}
 	now := l.cfg.Now()
 	r := &request{fromSender: c.RepeatID == "", hasOwnID: c.Identity.Repeatable, arrived: time.Now(), deactivate: func() {}, isAnnounced: func() bool { return false }}
-	r.entry = requestEntry{Key: a.key, Service: c.Service, RequestID: c.Identity.ID, Started: now, Sent: now, Call: a.ID, Node: l.cfg.Node}
+	r.entry = requestEntry{Key: a.key, Service: c.Service, RequestID: c.Identity.ID, Started: now, Sent: now, Call: newRunID(), Node: l.cfg.Node, Unchecked: true}
 	r.senderWaits = func() bool { return r.fromSender && !front.ClientGone(ctx) }
+	r.wasMissed = sync.OnceValue(func() bool { return time.Since(r.arrived) > lateEntry && r.isAbandoned() && !l.cfg.Alone() })
 	if r.fromSender {
 		r.fingerprint = fingerprintOf(c)
 	} else {
@@ -84,6 +83,9 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 			return unavailable(err)
 		}
 		r.fingerprint, r.unanswered = h.Request, true
+		if h.ID == "" {
+			return l.checkUnrecorded(ctx, a)
+		}
 	}
 	if r.fingerprint == "" {
 		return nil
@@ -95,8 +97,8 @@ func (l *Ledger) joinRequest(ctx context.Context, a *attempt) error {
 	}
 	c.AtEnd(func() { l.endRequest(context.WithoutCancel(ctx), a) })
 	switch {
-	case errors.Is(err, errHeldBack):
-		return service.Errorf(http.StatusUnprocessableEntity, todo.CodeHeldBack, "%v", err)
+	case isHeldBack(err):
+		return err
 	case err != nil:
 		return unavailable(err)
 	case r.isRetry():
@@ -130,22 +132,6 @@ func (a *attempt) announcedKeys() []uint64 {
 	return slices.Collect(maps.Keys(a.turn.keys))
 }
 
-// checkEqualRequests holds back the unchanged resend of a request that may repeat an identical one. entries are those
-// of its fingerprint, oldest first.
-func (a *attempt) checkEqualRequests(entries []requestEntry) error {
-	resend := a.control.Resend
-	own := slices.IndexFunc(entries, func(entry requestEntry) bool { return entry.Key == a.key })
-	switch {
-	case resend == nil || !resend.SkipOutdated || a.isCorrected() || own < 0:
-		return nil
-	case !entries[own].Delivered.IsZero():
-		return fmt.Errorf("%w an identical request has since been delivered; %s", errHeldBack, heldAdvice)
-	case entries[own].Unchecked && own > 0:
-		return fmt.Errorf("%w it may be the retry of an identical request that failed earlier; %s", errHeldBack, heldAdvice)
-	}
-	return nil
-}
-
 // checkOvertaken decides whether a retry is newer input instead, because its keys have had other values since. The
 // attempt must have taken its turn. A request with its own ID is always the same input.
 func (l *Ledger) checkOvertaken(ctx context.Context, a *attempt) error {
@@ -157,7 +143,9 @@ func (l *Ledger) checkOvertaken(ctx context.Context, a *attempt) error {
 		return err
 	}
 	err := l.withWrites(ctx, a.integration, func(log *loadedWrites) {
-		isLater := func(key uint64) bool { return log.writes[key].micros > r.entry.Age }
+		isLater := func(key uint64) bool {
+			return log.writes[key].micros > r.entry.Age && log.writes[key].micros != r.entry.LateAge
+		}
 		hasLaterInput := log.latest > r.entry.Age
 		r.overtaken = r.entry.Age == 0 || a.remembers && hasLaterInput || slices.ContainsFunc(r.entry.Keys, isLater)
 		r.renewed = !r.overtaken && (isLater(unknownKey) || len(r.entry.Keys) == 0 && hasLaterInput)

@@ -39,17 +39,15 @@ func (l *Ledger) tryClaim(ctx context.Context, a *attempt) error {
 		}
 	}
 	if l.cfg.ODBDown() {
-		r.entry.Unchecked = true
 		return nil // resume decides whether it can run without the ODB
 	}
 	entries, err := l.listRequests(ctx, a.integration, r.fingerprint)
 	if err != nil && r.fromSender {
-		r.entry.Unchecked = true
 		return nil //nolint:nilerr // as above
 	} else if err != nil {
 		return err
 	}
-	if err := a.checkEqualRequests(entries); err != nil {
+	if err := l.checkEqualRequests(ctx, a, entries); err != nil {
 		return err
 	}
 	open, err := l.openRequests(ctx, a, entries)
@@ -57,7 +55,7 @@ func (l *Ledger) tryClaim(ctx context.Context, a *attempt) error {
 		return err
 	}
 	r.others = nil
-	for _, entry := range open {
+	for _, entry := range checkedFirst(open) {
 		isRecent := l.cfg.Now().Sub(entry.Sent) <= retryWindow
 		if r.claimed || entry.Key != a.key && !isRecent {
 			r.others = append(r.others, entry)
@@ -65,7 +63,21 @@ func (l *Ledger) tryClaim(ctx context.Context, a *attempt) error {
 			return err
 		}
 	}
+	r.entry.Unchecked = r.entry.Unchecked && r.claimed
 	return nil
+}
+
+// checkedFirst orders the entries for a retry. An unchecked one may have been stored after another began to deliver.
+func checkedFirst(entries []requestEntry) []requestEntry {
+	var checked, unchecked []requestEntry
+	for _, entry := range entries {
+		if entry.Unchecked {
+			unchecked = append(unchecked, entry)
+		} else {
+			checked = append(checked, entry)
+		}
+	}
+	return append(checked, unchecked...)
 }
 
 // openRequests returns those of the entries that concern an attempt, and that no node is processing. A run whose
@@ -109,7 +121,7 @@ func (l *Ledger) claim(ctx context.Context, a *attempt, entry requestEntry) erro
 	next := entry
 	next.Node, next.Call = l.cfg.Node, r.entry.Call
 	if r.fromSender {
-		next.Sent = r.entry.Sent
+		next.Sent, next.Unchecked = r.entry.Sent, false
 	}
 	var deactivate func()
 	replaced, err := l.replaceRequest(ctx, a, entry, func() requestEntry {

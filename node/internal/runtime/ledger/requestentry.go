@@ -30,11 +30,12 @@ type requestEntry struct {
 	Call      string    `json:"call"`                // differs for each attempt
 	Node      string    `json:"node,omitempty"`      // until that attempt has ended
 	Delivered time.Time `json:"delivered,omitzero"`  // when an identical request succeeded in another run
-	Unchecked bool      `json:"unchecked,omitempty"` // the ODB was unavailable, so it may be the retry of an earlier entry
+	Unchecked bool      `json:"unchecked,omitempty"` // it could not look for identical requests, nor could they find it
 
 	// Of an integration that overwrites by key. Without keys, the run may write any.
-	Age  int64    `json:"age,omitempty"`
-	Keys []uint64 `json:"keys,omitempty"`
+	Age     int64    `json:"age,omitempty"`
+	LateAge int64    `json:"late_age,omitempty"`
+	Keys    []uint64 `json:"keys,omitempty"`
 }
 
 func requestEntryID(fingerprint, key string) string { return headerID(fingerprint + key) }
@@ -58,7 +59,7 @@ func (p *progress) requestEntries(next *header) (entries []odb.CursorEntry) {
 		return append(entries, requestDeletion(r.fingerprint, p.key))
 	}
 	next.Request = r.fingerprint
-	r.entry.Updated, r.entry.Age = next.Updated, next.Age
+	r.entry.Updated, r.entry.Age, r.entry.LateAge = next.Updated, next.Age, next.LateAge
 	if r.writtenKeys != nil {
 		r.entry.Keys = r.writtenKeys()
 	}
@@ -73,7 +74,9 @@ func (l *Ledger) announceIfSlow(ctx context.Context, a *attempt) (isAnnounced fu
 		defer close(written)
 		if !l.cfg.ODBDown() {
 			entry.Updated = l.cfg.Now()
-			_ = l.writeInGroup(ctx, progressCursor(a.integration), []odb.CursorEntry{entryOf(id, entry)}) // the first commit stores it too
+			if l.writeInGroup(ctx, progressCursor(a.integration), []odb.CursorEntry{entryOf(id, entry)}) == nil { // the first commit stores it too
+				a.request.wasMissed()
+			}
 		}
 	})
 	return sync.OnceValue(func() bool {

@@ -11,13 +11,48 @@ import (
 
 // A restored ODB lacks the progress and the written keys of the runs after its backup.
 
+func (l *Ledger) restoredAt(ctx context.Context) (time.Time, error) {
+	if l.cfg.RestoredAt == nil {
+		return time.Time{}, nil
+	}
+	return l.cfg.RestoredAt(ctx)
+}
+
 // predatesRestore reports whether the cluster was restored after a time.
 func (l *Ledger) predatesRestore(ctx context.Context, at time.Time) (bool, error) {
-	if l.cfg.RestoredAt == nil {
-		return false, nil
-	}
-	restored, err := l.cfg.RestoredAt(ctx)
+	restored, err := l.restoredAt(ctx)
 	return err == nil && restored.After(at), err
+}
+
+// watchAfterRestore makes the first runs after a restore log their keys. The backup lacks the failures that followed it.
+func (t *tenure) watchAfterRestore(ctx context.Context, service string) error {
+	l := t.ledger
+	isFirst, err := l.predatesRestore(ctx, time.UnixMicro(t.inherited).Add(-ageReserve))
+	if !isFirst || l.hasOlderMember() {
+		return err
+	}
+	return l.storeWatch(ctx, t.integration, watchStart{service: service, gapLimit: t.inherited, written: t.written})
+}
+
+// checkRestoredInput makes all records of a resent input from before a restore possibly outdated, until an operator
+// sends it anyway. It follows [attempt.setAge].
+func (l *Ledger) checkRestoredInput(ctx context.Context, a *attempt) error {
+	resend := a.control.Resend
+	if resend == nil || a.turn == nil || a.replay() != nil {
+		return nil
+	}
+	restored, err := l.restoredAt(ctx)
+	if err != nil || !restored.After(a.read) && resend.Code != todo.CodeRestored {
+		return err
+	}
+	isDecided := a.Restored.Equal(restored)
+	a.HasHeld = a.HasHeld && isDecided
+	if resend.SkipOutdated {
+		a.lacksWrites = !isDecided
+	} else {
+		a.Restored, a.overrules = restored, true
+	}
+	return nil
 }
 
 // checkRestoredFile fails a file that the original cluster has started, but of which the backup has no run, unless

@@ -21,6 +21,13 @@ func TestRestoredInputIsPossiblyOutdated(t *testing.T) {
 	r.failFile("2")
 	r.wantOutdated("1", "{[] true}", "a")
 	r.wantOutdated("2", "{[] false}", "a")
+
+	r.loadFile("3", "b")
+	anyway := &resumable.Resend{}
+	if r.process("1", anyway, ending{Error: new("failed")}); !anyway.SkipOutdated {
+		t.Error("sending it anyway overwrites newer values that no resend has reported")
+	}
+	r.wantOutdated("1", "{[1] false}", "a", "b")
 }
 
 func TestAFileThatWasStartedBeforeARestoreWaits(t *testing.T) {

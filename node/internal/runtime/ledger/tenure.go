@@ -54,15 +54,19 @@ func (l *Ledger) openTenure(ctx context.Context, integration string, held *lease
 	}
 	l.unloadWrites(integration)
 	t := &tenure{
-		ledger: l, integration: integration, held: held, inherited: previous.Highest, last: previous.Highest, unresolved: previous.Highest,
+		ledger: l, integration: integration, held: held, inherited: previous.Highest, unresolved: previous.Highest,
 		written: max(previous.Written, previous.Opened), // a failed holder may have written
 	}
+	t.last = t.lateAge()
 	if previous.Opened == 0 || l.hasOlderMember() {
 		return t, nil
 	}
 	err := l.storeWatch(ctx, integration, watchStart{gapLimit: previous.Opened, written: t.written, lost: previous.Buffered})
 	return t, err
 }
+
+// lateAge is above the ages of earlier tenures, and below those that this one gives.
+func (t *tenure) lateAge() int64 { return t.inherited + 1 }
 
 // check fails once another node may have the lease. It reads the clock, because a process that was frozen
 // continues before its timers fire.

@@ -52,7 +52,7 @@ func (t *turn) oldestAge() int64 {
 func (l *Ledger) takeTurn(ctx context.Context, a *attempt) error {
 	q := l.queueOf(a.integration)
 	t := &turn{queue: q}
-	q.add(t) //nolint:contextcheck // the keeper serves later calls too
+	q.add(t, a.Service) //nolint:contextcheck // the keeper serves later calls too
 	a.call.AtEnd(func() {
 		q.update(func() { q.turns = slices.DeleteFunc(q.turns, func(other *turn) bool { return other == t }) })
 	})
@@ -71,7 +71,7 @@ func (l *Ledger) awaitKeys(ctx context.Context, a *attempt, keys map[uint64]bool
 	if err := l.await(ctx, a, t.isFree); err != nil {
 		return err
 	}
-	watched, err := t.tenure.prepareLog(ctx, a.read.UnixMicro(), a.Bulk)
+	watched, err := t.tenure.prepareLog(ctx, a.writeAge(), a.Bulk)
 	if err != nil {
 		return unavailable(err)
 	}

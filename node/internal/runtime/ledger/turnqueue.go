@@ -36,6 +36,7 @@ type turnQueue struct {
 	keeper  *lease.Keeper // nil while nothing needs the lease
 	stop    func()        // ends the keeper
 	stopped chan struct{} // closed when the latest keeper has released the lease
+	service string        // of the latest turn
 	serving bool
 	highest int64 // the latest age that this node has given
 	yielded time.Time
@@ -65,9 +66,9 @@ func (q *turnQueue) update(change func()) {
 }
 
 // add appends a turn, and makes sure that a keeper competes for the lease.
-func (q *turnQueue) add(t *turn) {
+func (q *turnQueue) add(t *turn, service string) {
 	q.update(func() {
-		q.turns, t.known = append(q.turns, t), q.highest
+		q.turns, q.service, t.known = append(q.turns, t), service, q.highest
 		if q.keeper == nil {
 			q.startKeeper()
 		}
@@ -108,9 +109,14 @@ func (q *turnQueue) waiting() []*turn {
 
 // serve is the work of the lease's holder.
 func (q *turnQueue) serve(ctx context.Context, held *lease.Held) {
-	q.update(func() { q.serving = true })
+	var service string
+	var isFirst bool
+	q.update(func() { q.serving, service, isFirst = true, q.service, q.highest == 0 })
 	started := time.Now()
 	t, err := q.ledger.openTenure(ctx, q.integration, held)
+	if err == nil && isFirst {
+		err = t.watchAfterRestore(ctx, service)
+	}
 	if err == nil {
 		err = q.admit(ctx, t)
 		t.close(ctx)

@@ -158,7 +158,7 @@ func TestServiceErrors(t *testing.T) {
 		"sql":       {500, "sql_failed", "", ""},
 		"out":       {502, "outgoing_failed", "a remote system failed", ""},
 		"down":      {503, "outgoing_down", "a remote system is unavailable; try again later", "5"},
-		"busy":      {503, "service_busy", "the service has reached its concurrency limit; try again", "1"},
+		"busy":      {503, "service_busy", "the service is busy or briefly unavailable; try again", "1"},
 		"details":   {400, "x", "m", ""},
 		"odd":       {500, "x", "m", ""},
 		"nested":    {500, "internal", "", ""},

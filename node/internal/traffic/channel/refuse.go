@@ -107,7 +107,7 @@ var told = map[string]struct {
 	service.CodeCanceled:  {"the client disconnected", 0},
 	service.CodeInvalid:   {"the input is invalid; see errors for details", 0},
 	service.CodeDisabled:  {"the service is disabled", 0},
-	service.CodeBusy:      {"the service has reached its concurrency limit; try again", time.Second},
+	service.CodeBusy:      {"the service is busy or briefly unavailable; try again", time.Second},
 	service.CodeOutgoing:  {"a remote system failed", 0},
 	service.CodeOutDown:   {"a remote system is unavailable; try again later", 5 * time.Second},
 	service.CodeSpoolFull: {noSpaceDetail, spoolRetryAfter},

@@ -112,7 +112,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 	}
 	resolution := r.Message.Resolution
 	unprocessed := resolution != nil && (resolution.How == api.ResolvedByDiscard || resolution.How == base.ResolvedByPurge)
-	request := &resumable.Resend{Failed: r.Message.At, SkipOutdated: r.skipOutdated, BeforeSend: r.beforeSend, Replay: r.replay}
+	request := &resumable.Resend{Failed: r.Message.At, Code: r.Message.Code, SkipOutdated: r.skipOutdated, BeforeSend: r.beforeSend, Replay: r.replay}
 	ctx = resumable.With(ctx, r.call, &resumable.Run{Repeat: skipReason(r.Entry) != "" && !unprocessed, Resend: request})
 	called, input, editedBody := false, r.Input, []byte(nil)
 	if c := r.correction; c != nil && c.Body {

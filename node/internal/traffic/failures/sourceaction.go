@@ -48,6 +48,7 @@ type sourceRequest struct {
 	Time      time.Time `json:"time,omitzero"`
 
 	Failed       time.Time `json:"failed,omitzero"` // when the failed attempt started
+	Code         string    `json:"code,omitempty"`
 	SkipOutdated bool      `json:"skip_outdated,omitempty"`
 
 	Correction *trace.Correction `json:"correction,omitempty"`
@@ -121,7 +122,7 @@ func (f *Manager) send(ctx context.Context, r *resend, originalVersion bool, out
 	req := sourceRequest{
 		Action: actionResend, Channel: r.Channel, MessageID: r.Source, Transport: r.Transport, Service: r.call.Service,
 		Identity: r.Message.Identity, FailedCID: r.CID, CID: r.call.CID, Time: r.call.Message.Time,
-		Failed: r.Message.At, SkipOutdated: r.skipOutdated,
+		Failed: r.Message.At, Code: r.Message.Code, SkipOutdated: r.skipOutdated,
 	}
 	if originalVersion {
 		req.Version = r.Version
@@ -160,7 +161,7 @@ func (f *Manager) localSourceAction(ctx context.Context, req sourceRequest) (res
 		result.Found, err = sources.Discard(context.WithoutCancel(ctx), req.Channel, req.MessageID)
 	case actionResend, actionCorrect:
 		failed := &messagelog.Entry{
-			Message: api.Message{Identity: req.Identity, At: req.Failed}, CID: req.FailedCID,
+			Message: api.Message{Identity: req.Identity, At: req.Failed, Code: req.Code}, CID: req.FailedCID,
 			Transport: req.Transport, Channel: req.Channel, Source: req.MessageID, Service: req.Service, Version: req.Version,
 		}
 		r := &resend{
