@@ -117,6 +117,10 @@ func TestRetryAfterANodeWithoutTheODB(t *testing.T) {
 	s.serve("crm", "retries: 0", api.ServeHTTP)
 	s.deploySignUps([]*nodetest.Node{s.Node})
 	fleet.Level("the deployment")
+	testkit.Eventually(t, "three nodes vote", func() bool {
+		group, err := s.API.ODBGroup(t.Context())
+		return err == nil && group.Spare == 1
+	})
 	const identified = `{"company":"Bolt","person":"Bob","age":1}`
 
 	// The ODB returns after the sender has given up.
