@@ -3057,7 +3057,7 @@ export interface Resent {
   outdated?: number;
   /** later input has written records, but their keys were not compared: this is a dry run, or they are not known */
   may_be_outdated?: boolean;
-  /** its outdated records were held back or, without outdated, an identical request has since been delivered; discard the message, or resend it with overwrite_newer */
+  /** its outdated records were held back or, without outdated, an identical request has or may have been delivered; discard the message, or resend it with overwrite_newer */
   held?: boolean;
   /** it predates a restore, and may have been delivered after the backup; without overwrite_newer, it is held back as a whole */
   restored?: boolean;

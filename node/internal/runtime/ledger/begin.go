@@ -164,10 +164,10 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 		return nil, unavailable(err)
 	}
 	a.CID = a.origin.CID
-	out := begun{Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true, Background: true}
-	out.Open = len(a.open) > 0
-	out.Unrecorded = a.request.isAnonymous() && !a.stored
-	out.Upgrading = l.cfg.Snapshot().IsUnmigrated()
+	out := begun{
+		Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true, Background: true,
+		Open: len(a.open) > 0, Unrecorded: a.request.isAnonymous() && !a.stored, Upgrading: l.cfg.Snapshot().IsUnmigrated(),
+	}
 	a.setAge()
 	a.beginReplay(&out)
 	if err := l.checkRestoredInput(ctx, a); err != nil {
