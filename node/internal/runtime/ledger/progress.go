@@ -220,6 +220,15 @@ func (l *Ledger) saveUnsaved(ctx context.Context) (failure error) {
 	return failure
 }
 
+// isSupersededBy reports whether a later attempt has stored a header. One that began without the ODB adds its marks
+// to any unfinished run.
+func (p *progress) isSupersededBy(stored header) bool {
+	if p.unread {
+		return stored.Done && stored.ID == p.ID
+	}
+	return stored.Updated.After(p.Updated)
+}
+
 // saveEnded stores the progress of an attempt that has ended, unless a later one has stored its own.
 func (l *Ledger) saveEnded(ctx context.Context, p *progress) error {
 	if l.cfg.ODBDown() {
@@ -230,8 +239,7 @@ func (l *Ledger) saveEnded(ctx context.Context, p *progress) error {
 	if p.dirty {
 		var current header
 		_, err := l.read(ctx, progressCursor(p.integration), headerID(p.key), &current)
-		isCompleted := current.Done && current.ID == p.ID
-		if err == nil && (p.unread && !isCompleted || !p.unread && !current.Updated.After(p.Updated)) {
+		if err == nil && !p.isSupersededBy(current) {
 			err = l.save(ctx, p)
 		}
 		if err != nil {

@@ -629,7 +629,7 @@
       meaning: An integration has rejected its input as a whole.
     - code: held_back
       status: [422]
-      meaning: A retry or resend has held back [outdated records](records.md#outdated-records), or a request whose [identical copy](records.md#retries-by-the-sender) was delivered. Discard the message, or resend it with `--overwrite-newer`.
+      meaning: A retry or resend has held back [outdated records](records.md#outdated-records), or a request whose [identical copy](records.md#retries-by-the-sender) has or may have been delivered. Discard the message, or resend it with `--overwrite-newer`.
     - code: restored
       status: [400]
       meaning: A restore has lost the progress of a file that was being processed, or that failed longer ago than the message log's retention. [Check its targets](restore.md#restored-messages), then discard it, or resend it with `--overwrite-newer`.
