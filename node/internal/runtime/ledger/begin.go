@@ -157,7 +157,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	if err := l.resume(ctx, a); err != nil {
 		return nil, unavailable(err)
 	}
-	if err := l.checkRestoredFile(ctx, a); err != nil {
+	if err := l.checkRestoredSource(ctx, a); err != nil {
 		return nil, err
 	}
 	if err := l.listOpen(ctx, a, in.Remembers); err != nil {

@@ -55,6 +55,17 @@ func (l *Ledger) checkRestoredInput(ctx context.Context, a *attempt) error {
 	return nil
 }
 
+// checkRestoredSource returns the call's error if its input waits for a decision. A request can have passed its channel
+// while it waited for an ODB that was then rescued.
+func (l *Ledger) checkRestoredSource(ctx context.Context, a *attempt) error {
+	isNewRequest := a.request != nil && a.request.fromSender
+	if isNewRequest && l.latest().ChannelControls()[a.channelID].Restored.Source {
+		return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy,
+			"its channel waits for a decision, because its remembered keys were restored from an earlier state; see signalbox todo")
+	}
+	return l.checkRestoredFile(ctx, a)
+}
+
 // checkRestoredFile fails a file that the original cluster has started, but of which the backup has no run, unless
 // starting it again is harmless. It returns the call's error.
 func (l *Ledger) checkRestoredFile(ctx context.Context, a *attempt) error {

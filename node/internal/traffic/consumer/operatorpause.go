@@ -44,7 +44,8 @@ func (p *processor) awaitControls(ctx context.Context) bool {
 			return false
 		}
 	}
-	return true
+	isReplaced := p.stopped.Err() != nil // the message may have been read just before that
+	return !isReplaced || !p.m.snap.Load().ChannelControls()[p.channel.ID].Restored.Waits()
 }
 
 // storesWhilePaused reports whether its control holds a channel that has a listener or poller.
