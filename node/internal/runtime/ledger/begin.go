@@ -168,12 +168,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 		Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true, Background: true,
 		Open: len(a.open) > 0, Unrecorded: a.request.isAnonymous() && !a.stored, Upgrading: l.cfg.Snapshot().IsUnmigrated(),
 	}
-	a.setAge()
-	a.beginReplay(&out)
-	if err := l.checkRestoredInput(ctx, a); err != nil {
+	if err := l.placeInput(ctx, a, &out); err != nil {
 		return nil, unavailable(err)
 	}
-	a.spareNewerValues()
 	outcomes.Of(c).BeginRun(l.mailRun(a))
 	if a.claim != nil {
 		var err error

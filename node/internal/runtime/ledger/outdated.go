@@ -44,6 +44,17 @@ func (a *attempt) newAge() int64 {
 	return a.turn.age
 }
 
+// placeInput determines the age of an attempt's input, and which later input it must not overwrite.
+func (l *Ledger) placeInput(ctx context.Context, a *attempt, out *begun) error {
+	a.setAge()
+	a.beginReplay(out)
+	if err := l.checkRestoredInput(ctx, a); err != nil {
+		return err
+	}
+	a.spareNewerValues()
+	return nil
+}
+
 // setAge determines the position of an attempt's input. Input that has failed without an age has a time instead.
 func (a *attempt) setAge() {
 	resend := a.control.Resend
