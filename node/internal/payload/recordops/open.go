@@ -49,6 +49,8 @@ type openArgs struct {
 	ExactHL7      bool   `json:"exactHl7"`
 }
 
+func (a openArgs) isTree() bool { return a.Format == payload.JSON || a.Format == payload.XML }
+
 // options returns those of a file channel with the same settings.
 func (a openArgs) options(tempDir string) (records.Options, error) {
 	spec := &odb.ChannelSpec{
@@ -67,7 +69,7 @@ func (a openArgs) options(tempDir string) (records.Options, error) {
 	rules.TempDir = tempDir
 	options, format := rules.RecordOptions(), payload.FormatOf(a.Format).Format
 	options.ExactHL7 = a.ExactHL7
-	if isTree := a.Format == payload.JSON || a.Format == payload.XML; isTree && len(a.Records) == 0 || !format.HasRecords() {
+	if a.isTree() && len(a.Records) == 0 || !format.HasRecords() {
 		format.Read = func(r io.Reader, o records.Options) (records.Reader, error) { return readDocument(rules, r, o) }
 		options.Formats = append([]records.Format{format}, options.Formats...)
 	}
@@ -152,7 +154,7 @@ func (s *session) open(ctx context.Context, a openArgs) (any, error) {
 	var opened struct {
 		Doubt string `json:"doubt,omitempty"` // an uncertain sign that a mirror's list is partial
 	}
-	if a.Mirror && len(a.Records) > 0 {
+	if a.Mirror && len(a.Records) > 0 && a.isTree() {
 		if opened.Doubt, err = input.requireComplete(ctx, a.Records); err != nil {
 			return nil, readError(err)
 		}

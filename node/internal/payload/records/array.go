@@ -23,7 +23,7 @@ type array struct {
 }
 
 func newArray(text io.Reader, o Options) *array {
-	w := newWindow(text, o.limit())
+	w := newWindow(text, o)
 	a := &array{window: w, decoder: json.NewDecoder(w), path: strings.FieldsFunc(o.Path, func(r rune) bool { return r == '/' })}
 	a.decoder.UseNumber()
 	return a
@@ -47,7 +47,7 @@ func (a *array) Next() (Record, error) {
 	end := a.decoder.InputOffset()
 	a.window.release(end - int64(len(value)))
 	r := checked(Record{Line: a.window.line, Raw: string(value), Value: value})
-	a.window.release(end)
+	a.window.releaseRecord(end)
 	if len(value) > a.window.limit {
 		return Record{}, recordTooLarge(r.Line, a.window.limit, "")
 	}

@@ -72,6 +72,8 @@ type Options struct {
 	RejectErrors bool   // a row with an error cell such as #N/A is a bad record
 	TempDir      string // for the string table of a large workbook
 
+	Outline *Outline // is filled by the readers of JSON arrays and XML; can be nil
+
 	textRows bool // see [File.UseTextRows]
 }
 

@@ -18,12 +18,16 @@ type window struct {
 	start int64 // offset of held in the text
 	line  int   // at start
 	cr    bool  // the byte before start is CR
+
+	outline *Outline // can be nil
 }
 
 // readSize limits how far a decoder reads ahead.
 const readSize = 32 << 10
 
-func newWindow(from io.Reader, limit int) *window { return &window{from: from, limit: limit, line: 1} }
+func newWindow(from io.Reader, o Options) *window {
+	return &window{from: from, limit: o.limit(), line: 1, outline: o.Outline}
+}
 
 // Read implements [io.Reader].
 func (w *window) Read(p []byte) (int, error) {
@@ -42,6 +46,17 @@ func (w *window) upTo(offset int64) []byte {
 
 // release drops the text before an offset.
 func (w *window) release(offset int64) {
+	w.outline.add(w.upTo(offset))
+	w.drop(offset)
+}
+
+// releaseRecord is release for a text that is one record.
+func (w *window) releaseRecord(offset int64) {
+	w.outline.addRecord(w.upTo(offset))
+	w.drop(offset)
+}
+
+func (w *window) drop(offset int64) {
 	gone := w.upTo(offset)
 	if len(gone) == 0 {
 		return

@@ -58,7 +58,7 @@ func newXML(r io.Reader, o Options) (*elements, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := newWindow(text, o.limit())
+	w := newWindow(text, o)
 	e := &elements{window: w, decoder: xml.NewDecoder(w), options: o.XML}
 	e.options.Unicode, e.options.MaxBytes = true, w.limit+2*maxContext
 	e.decoder.Strict = false // an unknown entity is an error in one record only
@@ -228,6 +228,7 @@ func (e *elements) record(name xml.Name) (Record, error) {
 	if len(r.Raw) > e.window.limit {
 		return Record{}, e.failure(errWindowFull)
 	}
+	e.window.releaseRecord(e.decoder.InputOffset())
 	r.Value, r.Err = e.parse(r.Raw)
 	return r, nil
 }

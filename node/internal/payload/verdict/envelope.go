@@ -104,7 +104,7 @@ func (v *envelope) follow(object *ordered.Object, path []string) {
 	case isList:
 		v.size = len(list) + v.omitted
 	case v.isXML:
-		v.size = len(elements(value))
+		v.size = len(elements(value)) + v.omitted
 	case found && value == nil:
 		v.size = 0
 	case isObject:

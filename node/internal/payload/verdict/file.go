@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/internal/payload/archive"
 )
 
-// MaxExamined is the size in bytes of the largest download or input that is parsed to find errors and further pages.
+// MaxExamined is the size in bytes of the largest download, or outline of an input, that is parsed to find errors and further pages.
 const MaxExamined = 4 << 20
 
 // maxErrorDocument is that size for content that the source does not parse.

@@ -14,6 +14,9 @@ runs:
     error: reports an error
   - input: {zip: {a.json: '{"items": [{"sku": 5}]}', b.json: '{"items": [{"sku": 1}], "success": false}'}}
     error: [b.json, reports an error]
+  - about: The size of the list does not matter.
+    input: ['{"items": [', {text: '{"sku": {n}, "text": "A line that makes the file larger than 4 MiB"}', repeat: 80000, separator: ",\n"}, '], "total": 80001}']
+    error: total is 80001
   - about: The entries of an archive can be the pages of a complete list.
     input:
       zip:
