@@ -226,6 +226,28 @@ func TestLostCommit(t *testing.T) {
 	})
 }
 
+// The table has the newer price, although its request has failed.
+func TestUnconfirmedUpsertIsNewer(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	db := s.useDatabase("postgres")
+	proxy := s.proxyDatabase(db)
+	s.exec(db, "CREATE TABLE inserted (id integer PRIMARY KEY, price text)")
+	s.deploy("inserted", "channel: {transport: file,", "channel: {transport: http} #", "format: csv", "", "fields: [{path: id, type: integer}]", "",
+		"mode: insert", "mode: upsert, key: [id]", "{from: id}, type: integer}", "{from: id}, type: integer}\n      - {to: price, value: price}")
+	fail := func(body string, arrives bool) {
+		proxy.interrupt(0, arrives, nil)
+		got := s.Do(http.MethodPost, "/"+s.name, body, "Content-Type", "application/json")
+		s.equal("the request has failed", got.Status >= http.StatusInternalServerError, true)
+	}
+	fail(`[{"id":1,"price":"old"},{"id":2,"price":"only"}]`, false)
+	older := s.hasUnresolved(1)
+	fail(`{"id":1,"price":"new"}`, true)
+	s.hasRows(db, "SELECT id, price FROM inserted", "1,new")
+	s.resentAs(s.resendOne(client.Resend{IDs: older}), "refused", 1, true)
+	s.hasRows(db, "SELECT id, price FROM inserted ORDER BY id", "1,new", "2,only")
+}
+
 // The node is killed between a commit and its marks.
 func TestKilledAfterCommit(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)

@@ -20,6 +20,7 @@ import { receiptsOf, reconcile, type Resend, type ResendState } from "./resend";
 import { type FileContext, restoreUnmarkedPart, type RunFile, SingleFile, TrackedFile } from "./runfile";
 import { Spool } from "./spool";
 import { writeBatch } from "./tablebatch";
+import type { CommitOptions } from "./tablecommit";
 import { type Failure, type Part, TableStage } from "./tablestage";
 import { inQueryTransaction } from "./transaction";
 import type { Integration, Meta, RequestWriter, RunInfo } from "./types";
@@ -89,7 +90,14 @@ export class Delivery {
     const identities = progress.identify(integration.targets, resend?.state.targets);
     for (let i = 0; i < outlets.length; i++) outlets[i]!.identity = identities[i]!;
     for (let i = 1; i < phases.length; i++) this.deferred.push(new Spool());
-    const committing = { input: resend?.input, strict: options.strict, rereads: !resend && (plan.markingIn(run).length > 0 || run.transaction !== undefined) };
+    const committing: CommitOptions = {
+      input: resend?.input,
+      strict: options.strict,
+      rereads: !resend && (plan.markingIn(run).length > 0 || run.transaction !== undefined),
+      onUnconfirmed: (items, parts) => {
+        for (const { outlet } of parts) options.writeLog.addUnconfirmed(outlet, outlet.index, items);
+      },
+    };
     this.tableStages = tableStages.length === 0 ? none : new Map(tableStages.map((stage) => [stage[0]!, new TableStage(run, progress, stage, committing)]));
     this.marking = resend ? [] : plan.markingIn(run);
     this.files = plan.files.length === 0 ? none : this.startFiles(plan);
@@ -306,7 +314,7 @@ export class Delivery {
         // A resend has only this record, so its IDs do not count the equal requests of others.
         const alone = this.run.records.identify(resultScope(outlet.identity), item.results![outlet.index]!, true);
         item.requests = { ...item.requests, ...Object.fromEntries(resultIDsOf(outlet, item).map((other, j) => [alone[j], this.keyOf(other)])) };
-        if (error instanceof Unconfirmed || detailsOf(error).sent === true) this.options.writeLog.addUnconfirmed(outlet, outlet.index, item);
+        if (error instanceof Unconfirmed || detailsOf(error).sent === true) this.options.writeLog.addUnconfirmed(outlet, outlet.index, [item]);
         if (error instanceof Unconfirmed) {
           item.unconfirmed = true;
           this.progress.any = true; // it needs an entry, even if no record is valid

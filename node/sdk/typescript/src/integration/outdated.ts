@@ -106,11 +106,11 @@ export class WriteLog {
     if (hasKey(target)) this.recent.push([target, index, [item]]);
   }
 
-  /** Like `addSent`, for a request that may have arrived. No older value may follow it either. */
-  addUnconfirmed(target: Target, index: number, item: Item): void {
-    const sent = { ...item }; // the item gets a problem
-    this.addSent(target, index, sent);
-    this.unconfirmed.push(sent);
+  /** Like `addSent`, for a request or a commit that may have arrived. No older value may follow it either. */
+  addUnconfirmed(target: Target, index: number, items: Item[]): void {
+    const sent = items.map((item) => ({ ...item })); // they can get a problem
+    if (hasKey(target)) this.recent.push([target, index, sent]);
+    this.unconfirmed = this.unconfirmed.concat(sent);
   }
 
   /** Call it once a complete input writes. It decides about every row of the mirrored tables, also those that it lacks. */

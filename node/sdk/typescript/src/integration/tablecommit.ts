@@ -35,6 +35,8 @@ export interface CommitOptions {
   rereads: boolean;
   /** The first rejection ends the run. */
   strict: boolean;
+  /** Is called if a commit has failed, but may have taken effect. */
+  onUnconfirmed: (items: Item[], parts: Part[]) => void;
 }
 
 const ended: CommitIntent = { state: "ended" };
@@ -70,9 +72,9 @@ export class TableCommit {
   run(transaction: () => void, background = false): void {
     try {
       transaction();
-      if (this.current && !this.coversBatch) this.confirm(this.current[1], background);
+      if (this.current?.[1].some(addsRows) && !this.coversBatch) this.confirm(this.current[1], background);
     } catch (error) {
-      if (this.current && mayHaveCommitted(error)) this.leave("unknown", ...this.current);
+      if (this.current && mayHaveCommitted(error)) this.noteUnconfirmed(...this.current);
       throw error;
     } finally {
       this.current = undefined;
@@ -81,8 +83,7 @@ export class TableCommit {
   }
 
   announce(items: Item[], parts: Part[]): void {
-    if (!parts.some(addsRows)) return;
-    if (!this.coversBatch) this.open(items, parts);
+    if (parts.some(addsRows) && !this.coversBatch) this.open(items, parts);
     this.current = [items, parts];
   }
 
@@ -107,6 +108,11 @@ export class TableCommit {
   noteLeftovers(item: Item, parts: Part[]): void {
     const { strict, input } = this.options;
     if (strict && input === undefined) this.leave("partial", [item], parts);
+  }
+
+  private noteUnconfirmed(items: Item[], parts: Part[]): void {
+    this.options.onUnconfirmed(items, parts);
+    if (parts.some(addsRows)) this.leave("unknown", items, parts);
   }
 
   private open(items: Item[], parts: Part[]): void {
