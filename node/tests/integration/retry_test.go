@@ -2,6 +2,7 @@ package integration_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
@@ -64,7 +65,7 @@ func TestSenderRetries(t *testing.T) {
 	other := nodetest.Join(t, "second", s.JoinToken(client.CreateJoinToken{}).Token)
 	for name, test := range map[string]func(*site, *accountsAPI, []*nodetest.Node){
 		"continues": continueRetry, "keyed": resolveKeyedRetry, "resent": retryAfterResend, "together": retryTogether,
-		"elsewhere": retryOnOtherNode, "equal": holdEqualRequest, "overtaken": restartOvertakenRetry,
+		"elsewhere": retryOnOtherNode, "equal": holdEqualRequest, "overtaken": restartOvertakenRetry, "disabled": holdRequestOfDisabledService,
 	} {
 		s.sub(name, func(s *site) {
 			api := newAccountsAPI()
@@ -186,6 +187,30 @@ func holdEqualRequest(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 	s.resentAs(s.resendOne(client.Resend{IDs: ids, OverwriteNewer: true}), "done", 0, false)
 	s.equal("accounts and contacts", fmt.Sprint(len(api.accounts), len(api.contacts)), "2 2")
 	s.hasUnresolved(0)
+}
+
+// The first request has no run that its retry could continue.
+func holdRequestOfDisabledService(s *site, api *accountsAPI, nodes []*nodetest.Node) {
+	s.deploySignUps(nodes[:1])
+	enable := func(isEnabled bool) {
+		service, err := s.API.Definition(s.t.Context(), "service", s.name+".run")
+		s.must(err)
+		var spec map[string]any
+		s.must(json.Unmarshal(service.Spec, &spec))
+		spec["enabled"] = isEnabled
+		text, err := json.Marshal(map[string]any{"kind": "service", "name": service.Name, "spec": spec})
+		s.must(err)
+		s.Apply(string(text))
+	}
+	enable(false)
+	s.equal("status while disabled", s.signUp(nodes[0], signUp), http.StatusServiceUnavailable)
+	enable(true)
+	s.equal("status of the retry", s.signUp(nodes[0], signUp), http.StatusOK)
+	ids := s.hasUnresolved(1)
+	s.resentAs(s.resendOne(client.Resend{IDs: ids, Key: "held"}), "refused", 0, true)
+	s.equal("received", api, "[Acme] [Ann@1]")
+	s.resentAs(s.resendOne(client.Resend{IDs: ids, OverwriteNewer: true}), "done", 0, false)
+	s.equal("received", api, "[Acme Acme] [Ann@1 Ann@2]")
 }
 
 func restartOvertakenRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {

@@ -61,11 +61,14 @@ func (l *Ledger) checkEqualRequests(ctx context.Context, a *attempt, entries []r
 	return l.holdUnknown(ctx, a)
 }
 
-// checkUnrecorded checks a resend that has no run. A request that was asked to try again has none if it has not reached
-// the integration, or if its node has failed before the ODB was available.
+// unrecordedCodes are the errors after which a request can lack a run although its sender tries again. It has not reached
+// the integration, or its node has failed before the ODB was available. A held resend replaces the original code.
+var unrecordedCodes = []string{service.CodeBusy, service.CodeDisabled, service.CodeNotFound, todo.CodeHeldBack}
+
+// checkUnrecorded checks a resend that has no run.
 func (l *Ledger) checkUnrecorded(ctx context.Context, a *attempt) error {
 	resend := a.control.Resend
-	if resend == nil || a.control.Repeat || resend.Code != service.CodeBusy && resend.Code != todo.CodeHeldBack {
+	if resend == nil || a.control.Repeat || !slices.Contains(unrecordedCodes, resend.Code) {
 		return nil
 	}
 	return l.holdUnknown(ctx, a)
