@@ -77,7 +77,8 @@ func (l *Ledger) checkUnrecorded(ctx context.Context, a *attempt) error {
 // yieldToRetry stops a new run before its first delivery, if its sender's retry may have started another.
 func (a *attempt) yieldToRetry() error {
 	r := a.request
-	if !r.isAnonymous() || r.claimed || !a.stored || !r.wasMissed() || a.hasMarks() {
+	isFirstAttempt := r.isAnonymous() && !r.claimed
+	if !isFirstAttempt || !a.stored || !r.wasMissed() || a.hasMarks() {
 		return nil
 	}
 	r.entry.Unchecked = true
