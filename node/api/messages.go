@@ -216,7 +216,7 @@ type Resent struct {
 	MayBeOutdated bool `json:"may_be_outdated,omitempty" jsonschema:"later input has written records, but their keys were not compared: this is a dry run, or they are not known"`
 	Held          bool `json:"held,omitempty" jsonschema:"its outdated records were held back or, without outdated, an identical request has or may have been delivered; discard the message, or resend it with overwrite_newer"`
 
-	Restored bool `json:"restored,omitempty" jsonschema:"it predates a restore, and may have been delivered after the backup; without overwrite_newer, it is held back as a whole"`
+	Restored bool `json:"restored,omitempty" jsonschema:"it predates a restore, and may have been delivered after the backup; without overwrite_newer, it is held back as a whole; with it, only a dry run has this field"`
 
 	Message *Message `json:"message,omitempty" jsonschema:"the original message; only in a dry run"`
 

@@ -3059,7 +3059,7 @@ export interface Resent {
   may_be_outdated?: boolean;
   /** its outdated records were held back or, without outdated, an identical request has or may have been delivered; discard the message, or resend it with overwrite_newer */
   held?: boolean;
-  /** it predates a restore, and may have been delivered after the backup; without overwrite_newer, it is held back as a whole */
+  /** it predates a restore, and may have been delivered after the backup; without overwrite_newer, it is held back as a whole; with it, only a dry run has this field */
   restored?: boolean;
   /** the original message; only in a dry run */
   message?: Message;

@@ -30,7 +30,8 @@ func (f *Manager) checkRestored(ctx context.Context, m api.Message, req actionRe
 	if !m.At.Before(restoredAt) && !lacksProgress {
 		return nil, nil
 	}
-	out.Restored, out.Held = true, req.SkipOutdated
+	out.Held = req.SkipOutdated
+	out.Restored = out.Held || req.DryRun // once it is sent anyway, only newer values can hold it back
 	switch {
 	case req.DryRun:
 		return []string{restoredWarning}, nil
