@@ -1,5 +1,5 @@
 import { Button } from '@mantine/core'
-import type { ReactNode } from 'react'
+import type { MouseEvent, ReactNode } from 'react'
 import type { Resent } from '../../api/types'
 import { t } from '../../text'
 
@@ -18,10 +18,14 @@ export function HeldBack({ items = [], busy = false, onSend }: { items: readonly
   if (text === '') return null
   const held = items.filter((one) => one.held)
   const help = held.some((one) => one.restored) ? 'resend.restored.help' : held.some((one) => one.outdated) ? 'resend.held.help' : 'resend.delivered.waiting'
+  // The next question can appear in the same place, so a double click must not answer it too.
+  const send = ({ detail: clicks }: MouseEvent): void => {
+    if (clicks <= 1) onSend()
+  }
   return (
     <div className="box warn" role="alert">
       <p><strong>{text}</strong> {t(help)}</p>
-      <Button variant="default" loading={busy} onClick={onSend}>{t('resend.held.send')}</Button>
+      <Button variant="default" loading={busy} onClick={send}>{t('resend.held.send')}</Button>
     </div>
   )
 }

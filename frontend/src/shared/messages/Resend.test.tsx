@@ -89,3 +89,18 @@ it('sends messages from before a restore anyway', async () => {
   await click('Send anyway')
   await shows('2 of 2 messages done.')
 })
+
+it('does not answer the question about newer values with the same double click', async () => {
+  let decisions = 0
+  await startResend((body) => {
+    if (body.overwrite_newer) decisions++
+    return results(body, () => ({ outcome: 'refused', held: true, ...(body.overwrite_newer ? { outdated: 1 } : { restored: true }) }))
+  })
+  await shows('2 messages were held back')
+  await click('Send anyway')
+  await shows('Sending overwrites the newer values.')
+  const button = [...document.querySelectorAll('button')].find((one) => one.textContent === 'Send anyway')!
+  await act(() => Promise.resolve(button.dispatchEvent(new MouseEvent('click', { bubbles: true, detail: 2 }))))
+  await shows('Sending overwrites the newer values.')
+  expect(decisions).toBe(1)
+})
