@@ -72,7 +72,7 @@ type Options struct {
 	RejectErrors bool   // a row with an error cell such as #N/A is a bad record
 	TempDir      string // for the string table of a large workbook
 
-	Outline *Outline // is filled by the readers of JSON arrays and XML; can be nil
+	Outline *Outline // is filled by the readers of JSON arrays and XML, whose elements then stay text; can be nil
 
 	textRows bool // see [File.UseTextRows]
 }

@@ -287,7 +287,9 @@ func FuzzRecords(f *testing.F) {
 		s := sourceOf(name, content)
 		s.MaxSize = 1 << 20
 		o := records.Options{Format: format, Path: path, Columns: columns, MaxRecord: 1000, RecordLength: len(path) / 2, BytePositions: len(path)%2 == 1}
-		o.Outline = &records.Outline{Limit: 1000}
+		if len(content)%2 == 1 {
+			o.Outline = &records.Outline{Limit: 1000}
+		}
 		_ = each(t, s, o, func(_ string, r records.Record) {
 			if _, err := json.Marshal(r.Value); err != nil || r.Line < 1 || (r.Value == nil) != (r.Err != nil) {
 				t.Fatalf("record %+v: %v", r, err)

@@ -229,6 +229,10 @@ func (e *elements) record(name xml.Name) (Record, error) {
 		return Record{}, e.failure(errWindowFull)
 	}
 	e.window.releaseRecord(e.decoder.InputOffset())
+	if e.window.outline != nil { // it needs no values, and parsing is slow
+		r.Value = r.Raw
+		return r, nil
+	}
 	r.Value, r.Err = e.parse(r.Raw)
 	return r, nil
 }
