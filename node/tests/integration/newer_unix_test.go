@@ -107,6 +107,34 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	sites[0].shopHas(shop, "B=1 A=2 C=1")
 }
 
+// The node is killed after it has marked the newer price, and before it has logged the keys of that batch.
+func TestResendWaitsForAnInterruptedFile(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	testkit.NoRerun(t)
+	t.Parallel()
+	dir, binary := testkit.DataDir(t), kittest.Binary(t)
+	process, s := siteOn(t, binary, dir)
+	shop := s.deployShop("killed")
+	shop.refuse("A=1", http.StatusUnprocessableEntity)
+	s.drop("1.csv", "sku,price\nA,1\nC,1\nD,1\n")
+	s.done(2, 0, 1)
+	id := s.deadLetter()
+	hasArrived, proceed := shop.hold(t, "B=2")
+	s.drop("2.csv", "sku,price\nA,2\nB,2\n")
+	testkit.Eventually(t, "the second price is under way", hasArrived)
+	kittest.Must(s.signalbox("signalbox integrations pause killed"))(t)
+	process.Kill()
+	proceed()
+
+	_, s = siteOn(t, binary, dir)
+	s.name = "killed"
+	s.equal("the outcome while the file waits", s.resendOne(client.Resend{IDs: []string{id}, Key: "early"}).Outcome, "failed")
+	kittest.Must(s.signalbox("signalbox integrations resume killed"))(t)
+	s.await("done")
+	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
+	s.shopHas(shop, "C=1 D=1 A=2 B=2 B=2")
+}
+
 // The first node lacks a quorum, so the retries on the others cannot find its requests.
 func TestRetryAfterANodeWithoutTheODB(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)

@@ -39,6 +39,7 @@ const phrases: readonly (readonly [RegExp, Key])[] = [
   [/^(?<n>\d+) records? (?:was|were) held back, because later input may have written (?:its key|their keys); discard .+$/, 'resend.held.possible'],
   [/^it was held back, because an identical request has since been delivered; discard .+$/, 'phrase.resend.equal'],
   [/^it was held back, because its sender may have delivered it with an identical request; discard .+$/, 'phrase.resend.equal.possible'],
+  [/^later input was interrupted, so the keys that it has written are not known yet; .+$/, 'phrase.resend.interrupted'],
   [/^nothing was delivered, because the ODB was slow and the sender has given up; .+$/, 'phrase.request.yielded'],
   [/^later input has written the key of (?<count>\d+) of its records, so this resend can have overwritten newer values$/, 'phrase.overwritten'],
   [/^later input may have written the key of (?<count>\d+) of its records, so this resend can have overwritten newer values$/, 'phrase.overwritten.possible'],

@@ -169,6 +169,7 @@ export const causes = {
   'phrase.resend.contradicts': 'Es wurde nichts gesendet, weil dies Daten ändert, die bereits an {names} zugestellt wurden und dort korrigiert werden müssen. Wählen Sie im Korrekturformular, ob dieses Ziel übersprungen wird oder auch die neuen Werte erhält.',
   'phrase.resend.equal': 'Die Anfrage wurde zurückgehalten, weil inzwischen eine identische zugestellt wurde. „Trotzdem senden“ stellt sie ein zweites Mal zu.',
   'phrase.resend.equal.possible': 'Die Anfrage wurde zurückgehalten, weil der Absender sie vielleicht mit einer identischen zugestellt hat. Prüfen Sie den Empfänger, bevor Sie sie trotzdem senden.',
+  'phrase.resend.interrupted': 'Eine spätere Eingabe wurde unterbrochen, daher sind ihre geschriebenen Schlüssel noch nicht bekannt. Versuchen Sie es erneut, wenn sie fortgesetzt wurde, oder in fünf Minuten.',
   'phrase.resend.newer': 'Spätere Eingaben haben Datensätze geschrieben. War dieser darunter, kann erneutes Senden neuere Werte überschreiben.',
   'phrase.resend.restored': 'Der Eintrag ist älter als die Wiederherstellung und wurde vielleicht nach der Sicherung zugestellt.',
   'phrase.row': '1 Zeile',

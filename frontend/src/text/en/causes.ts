@@ -168,6 +168,7 @@ export const causes = {
   'phrase.resend.contradicts': 'Nothing was sent, because this changes data that was already delivered to {names}, and must be corrected there. In the correction form, choose whether that target is skipped or also gets the new values.',
   'phrase.resend.equal': 'It was held back, because an identical request has since been delivered. Sending it anyway delivers it a second time.',
   'phrase.resend.equal.possible': 'It was held back, because its sender may have delivered it with an identical request. Check the receiver before you send it anyway.',
+  'phrase.resend.interrupted': 'Later input was interrupted, so the keys that it has written are not known yet. Try again when it has continued, or in five minutes.',
   'phrase.resend.newer': 'Later input has written records. If it included this one, a resend can overwrite newer values.',
   'phrase.resend.restored': 'It predates the restore, and may have been delivered after the backup.',
   'phrase.row': '1 row',

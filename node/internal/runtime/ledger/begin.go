@@ -59,8 +59,9 @@ type attempt struct {
 	watched    bool      // see [watchID]
 	remembers  bool      // the integration has the step changed
 
-	overrules   bool // the operator sends it anyway, although it may have been delivered
-	lacksWrites bool // a restore may have lost the keys of later input
+	overrules      bool // the operator sends it anyway, although it may have been delivered
+	continuesBatch bool // its input is the [unloggedBatch] of an interrupted attempt
+	lacksWrites    bool // a restore may have lost the keys of later input
 
 	mirror     *mirrorRun // set if its input is a complete one
 	notRemoved *integrations.NotRemoved

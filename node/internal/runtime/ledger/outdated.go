@@ -114,6 +114,12 @@ func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *begun) error 
 	if a.isRepeated && !a.Done {
 		l.startWatch(ctx, a)
 	}
+	if err := a.turn.tenure.awaitInterrupted(ctx, a); err != nil {
+		return err
+	}
+	if err := a.turn.tenure.beginBatches(ctx, a); err != nil {
+		return err
+	}
 	out.Watched = a.watched
 	switch resend := a.control.Resend; {
 	case !a.isRepeated:
@@ -138,6 +144,9 @@ func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *begun) error 
 func (l *Ledger) endWrites(ctx context.Context, a *attempt) {
 	l.forgetUnderWay(ctx, a)
 	l.noteResend(a)
+	if a.turn != nil {
+		a.turn.tenure.endBatches(ctx, a)
+	}
 	if !a.Done && a.call.Job == nil {
 		l.startWatch(ctx, a)
 	}

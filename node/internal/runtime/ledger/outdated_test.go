@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -110,4 +111,46 @@ func TestCompactionRetainsTheLatestKeys(t *testing.T) {
 	r.restart()
 	r.wantOutdated("1", "{[1] true}", "a", "c")
 	r.wantOutdated("3", "{[1] false}", "a", "c")
+}
+
+// interrupt runs a file whose call ends before its first commit, and returns the error of integration.begin.
+func (r *rig) interrupt(name string, resend *resumable.Resend) (failure error) {
+	r.now = r.now.Add(time.Minute)
+	r.handle = func(ctx context.Context, c *service.Call) error {
+		_, failure = c.Host(ctx, "integration.begin", []byte(`{"name": "stock", "overwrites": true}`))
+		return nil
+	}
+	c := r.message(name)
+	c.Service, c.CID, c.Message.Meta = "stock.run", "cid", map[string]any{"file": map[string]any{"name": name}}
+	_, _ = r.invoker.Invoke(resumable.With(r.t.Context(), c, &resumable.Run{Resend: resend}), c)
+	return failure
+}
+
+func TestOlderInputWaitsForAnInterruptedFile(t *testing.T) {
+	for name, c := range map[string]struct {
+		then func(*rig)
+		want string
+	}{
+		"it continues":    {func(r *rig) { r.loadFile("2", "b") }, "{[1] false}"},
+		"another follows": {func(r *rig) { r.loadFile("3", "b") }, "{[1] true}"},
+		"it is discarded": {func(r *rig) { r.now = r.now.Add(continuationWait) }, "{[] true}"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t)
+			wantWait := func() {
+				t.Helper()
+				if err := r.interrupt("1", &resumable.Resend{SkipOutdated: true}); err == nil || !strings.Contains(err.Error(), "later input was interrupted") {
+					t.Fatalf("the older file has begun with %v; want it to wait", err)
+				}
+			}
+			r.failFile("1")
+			r.must(r.interrupt("2", nil))
+			r.restart()
+			wantWait()
+			r.failFile("2")
+			wantWait()
+			c.then(r)
+			r.wantOutdated("1", c.want, "a", "b")
+		})
+	}
 }

@@ -31,6 +31,7 @@ func (t *tenure) watchAfterRestore(ctx context.Context, service string) error {
 	if !isFirst || l.hasOlderMember() {
 		return err
 	}
+	t.stored.Unlogged = unloggedBatch{} // it was only running during the backup, and older input needs a decision anyway
 	return l.storeWatch(ctx, t.integration, watchStart{service: service, gapLimit: t.inherited, written: t.written})
 }
 

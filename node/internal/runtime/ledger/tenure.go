@@ -24,6 +24,8 @@ type ageState struct {
 	Highest int64 `json:"highest"`           // no input has a higher age
 	Written int64 `json:"written,omitempty"` // the age of the newest input that has written records
 
+	Unlogged unloggedBatch `json:"unlogged,omitzero"`
+
 	// The other fields are set only during a tenure, so they show that its node has failed.
 	Opened   int64 `json:"opened,omitempty"`   // its new inputs have a higher age
 	Buffered int64 `json:"buffered,omitempty"` // older inputs cannot rely on the write log
@@ -56,6 +58,7 @@ func (l *Ledger) openTenure(ctx context.Context, integration string, held *lease
 	t := &tenure{
 		ledger: l, integration: integration, held: held, inherited: previous.Highest, unresolved: previous.Highest,
 		written: max(previous.Written, previous.Opened), // a failed holder may have written
+		stored:  ageState{Unlogged: previous.Unlogged},
 	}
 	t.last = t.lateAge()
 	if previous.Opened == 0 || l.hasOlderMember() {
@@ -149,7 +152,7 @@ func (t *tenure) close(ctx context.Context) {
 		return
 	}
 	if err := errors.Join(t.check(), t.ledger.flushWritesOf(ctx, t.integration)); err == nil {
-		_ = t.store(ctx, ageState{Highest: t.last, Written: t.written})
+		_ = t.store(ctx, ageState{Highest: t.last, Written: t.written, Unlogged: t.stored.Unlogged})
 	}
 }
 
