@@ -32,3 +32,9 @@ export class Incomplete extends Invalid {
     this.messageID = messageID;
   }
 }
+
+/** Returns the text of anything that was thrown. The engine throws null if it has no memory left for an error. */
+export function errorText(error: unknown): string {
+  const text = error instanceof Error ? error.message : String(error);
+  return error === null ? "out of memory" : text;
+}

@@ -6,7 +6,7 @@ import { BlockedRecords } from "./blocked";
 import { conceal, setConfidential } from "./confidential";
 import { forgetPoint } from "./decimalpoint";
 import { Delivery } from "./delivery";
-import { HeldBack, Invalid, ShapeChanged, Unrecoverable } from "./errors";
+import { errorText, HeldBack, Invalid, ShapeChanged, Unrecoverable } from "./errors";
 import type { Item } from "./item";
 import type { Begun, Commit } from "./ledger";
 import { metaOf, shortID } from "./meta";
@@ -311,7 +311,7 @@ class Attempt implements ItemDetails {
   private fail(error: unknown, input: unknown): void {
     const { account } = this;
     const isFinal = error instanceof Invalid;
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorText(error);
     try {
       (this.pipeline as Pipeline | undefined)?.comparison?.abandon();
       this.writeLog.endBatch(true);
