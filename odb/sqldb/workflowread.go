@@ -45,6 +45,7 @@ func scanWorkflowHistory(rows *sql.Rows) (h odb.WorkflowHistory, err error) {
 	var body []byte
 	later := append(slices.Repeat([]any{new(any)}, 13), &position, &body)
 	for err == nil && rows.Next() {
+		body = nil // the SQLite driver would overwrite the previous row's bytes
 		if h.Run.Key == "" {
 			h.Run, err = scanWorkflowRun(rows, &events, &now, &position, &body)
 			events = min(max(events, 0), maxWorkflowEvents)
