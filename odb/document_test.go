@@ -167,7 +167,7 @@ func TestParseDocumentsFaults(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"{\"kind\":\n\"a\",}":   "line 2",
-		"{\"kind\":\"a\"":       "unexpected EOF",
+		"{\"kind\":\"a\"":       "unexpected end",
 		"{} x":                  "line 1",
 		"kind: a":               "line 1",
 		strings.Repeat("[", 99): "nesting exceeds 50 levels",

@@ -39,9 +39,9 @@ func shown(plan []odb.PlannedChange) string {
 		if c.ID != "" {
 			fmt.Fprintf(&b, " id %s", c.ID)
 		}
-		fmt.Fprintf(&b, " base %d %s", c.Base, c.Spec)
+		fmt.Fprintf(&b, " base %d %s", c.Base, string(c.Spec))
 		for _, d := range c.Diff {
-			fmt.Fprintf(&b, " [%s %s→%s]", d.Pointer, d.Before, d.After)
+			fmt.Fprintf(&b, " [%s %s→%s]", d.Pointer, string(d.Before), string(d.After))
 		}
 		b.WriteString("\n")
 	}

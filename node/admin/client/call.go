@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"strconv"
 	"strings"
+	"unicode"
 )
 
 // request is one call before it is addressed to a node.
@@ -91,7 +92,7 @@ func encode(body any) ([]byte, error) {
 	if err := e.Encode(body); err != nil {
 		return nil, fmt.Errorf("encode request: %w", err)
 	}
-	if bytes.Contains(b.Bytes(), []byte(replaced)) && !allUTF8(reflect.ValueOf(body)) {
+	if bytes.ContainsRune(b.Bytes(), unicode.ReplacementChar) && !allUTF8(reflect.ValueOf(body)) {
 		return nil, errors.New("encode request: a string is not valid UTF-8")
 	}
 	return b.Bytes(), nil

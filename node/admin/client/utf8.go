@@ -5,10 +5,6 @@ import (
 	"unicode/utf8"
 )
 
-// replaced is what the JSON encoder writes for bytes that are not UTF-8; a character
-// U+FFFD that is really there stays as it is.
-const replaced = `\ufffd`
-
 // allUTF8 reports whether every text of a request's body is in UTF-8. Raw JSON and
 // bytes are not looked at.
 func allUTF8(v reflect.Value) bool {

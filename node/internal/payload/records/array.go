@@ -161,10 +161,11 @@ func (a *array) failure(err error) error {
 	w := a.window
 	w.release(w.start + int64(len(w.held)-len(bytes.TrimLeft(w.held, ", \t\r\n"))))
 	_, syntax := errors.AsType[*json.SyntaxError](err)
+	cut := syntax && err.Error() == "unexpected end of JSON input" // how the decoder reports an end that More found
 	switch {
 	case errors.Is(err, errWindowFull):
 		return recordTooLarge(w.line, w.limit, "")
-	case err == io.EOF, err == io.ErrUnexpectedEOF: //nolint:errorlint // wrapped ones come from the file, not the decoder
+	case cut, err == io.EOF, err == io.ErrUnexpectedEOF: //nolint:errorlint // wrapped ones come from the file, not the decoder
 		return fmt.Errorf("line %d: the JSON document is truncated", w.line)
 	case syntax:
 		return fmt.Errorf("line %d: invalid JSON: %w", w.line, err)

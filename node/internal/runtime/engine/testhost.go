@@ -179,7 +179,7 @@ func (h *TestHost) log(args []byte) ([]byte, error) {
 		return nil, service.Errorf(http.StatusInternalServerError, service.CodeArguments, "log: %v", err)
 	}
 	if len(h.Lines) < maxTestLog {
-		h.Lines = append(h.Lines, strings.TrimSpace(fmt.Sprintf("%s %s %s", line.Level, line.Message, line.Fields)))
+		h.Lines = append(h.Lines, strings.TrimSpace(fmt.Sprintf("%s %s %s", line.Level, line.Message, string(line.Fields))))
 	}
 	return []byte("null"), nil
 }

@@ -153,7 +153,7 @@ func summary(r trial.Result) string {
 		parts = append(parts, r.Reason+" "+r.Detail)
 	}
 	for _, d := range r.Differences {
-		text := fmt.Sprintf("%s %s %s %s > %s", d.Kind, d.Target, d.Field, d.Before, d.After)
+		text := fmt.Sprintf("%s %s %s %s > %s", d.Kind, d.Target, d.Field, string(d.Before), string(d.After))
 		if d.Line > 0 {
 			text = fmt.Sprintf("line %d %s", d.Line, text)
 		}

@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
@@ -108,7 +107,7 @@ func (r *run) accept(q request) error {
 	case kindNow:
 		e.Result = encode(r.now().Format("2006-01-02T15:04:05.000Z"))
 	case kindUUID:
-		e.Result = encode(uuid.NewString())
+		e.Result = encode(uuid.NewV4().String())
 	default:
 		return errors.New("the service returned no request; declare it with workflow()")
 	}

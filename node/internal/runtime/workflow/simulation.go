@@ -183,7 +183,7 @@ func (s *Simulation) Replayed(text json.RawMessage) error {
 	}
 	if answered, _ := s.run.requests(); q.Used < len(answered) {
 		describe := func(e api.WorkflowEvent) string {
-			return strings.TrimSpace(fmt.Sprintf("%s %s %s %.500s", e.Kind, e.Name, e.Service, e.Input))
+			return strings.TrimSpace(fmt.Sprintf("%s %s %s %.500s", e.Kind, e.Name, e.Service, string(e.Input)))
 		}
 		return fmt.Errorf("the function is not deterministic: the history has %s, but the replay requested %s", describe(answered[max(q.Used, 0)].WorkflowEvent), describe(q.describe()[0]))
 	}
