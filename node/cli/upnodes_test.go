@@ -240,6 +240,9 @@ func TestUpNodesDemo(t *testing.T) {
 	if installs != 2 { // packages, then definitions
 		t.Errorf("the demo made %d revisions: %+v", installs, h.Items)
 	}
+	if err := b.stop(t, os.Interrupt); err != nil { // killed nodes would still write while their folder is removed
+		t.Error(err)
+	}
 }
 
 // A supervisor that is killed takes its nodes along.
