@@ -6,7 +6,7 @@
 #   build/setup.sh --check PACKAGE...      installs nothing; fails if something is missing
 #
 # A package counts as present when what it is wanted for works, however it was
-# installed. "go" is only checked: Debian's own is too old, so it is never installed.
+# installed. Go, Node.js and npm are only checked, because Debian's own are too old.
 # What has a version is no Debian package: it comes from conda-forge into .tools,
 # together with the packages that follow it after commas, as in python=3.14,pytest.
 # The prefix windows- selects the build of one package for Wine.
@@ -14,6 +14,7 @@ set -eu
 cd "$(dirname "$0")/.."
 PATH=$PATH:/usr/sbin:/sbin # servers and iptables, which a user's PATH lacks on Debian
 
+node_version=26
 mode=required
 case ${1:-} in --optional | --check) mode=${1#--} && shift ;; esac
 
@@ -46,7 +47,7 @@ library() {
 works() {
 	case $1 in
 	gcc) command -v gcc >/dev/null && echo '#include <stdlib.h>' | gcc -E - >/dev/null 2>&1 ;;
-	nodejs) node -e 'const [a, b] = process.versions.node.split("."); process.exit(a * 100 + +b >= 2019 ? 0 : 1)' 2>/dev/null ;;
+	nodejs) node -e "process.exit(parseInt(process.versions.node) >= $node_version ? 0 : 1)" 2>/dev/null ;;
 	postgresql) command -v initdb >/dev/null || ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 ;;
 	mariadb-server) command -v mariadbd >/dev/null ;;
 	chromium) command -v "${CHROMIUM:-chromium}" >/dev/null || command -v chromium-headless-shell >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null ;;
@@ -144,16 +145,23 @@ for package; do
 done
 
 find_missing "$@"
-if [ -n "$missing" ] && [ $mode != check ]; then
-	case "$missing " in *" gcc "*) missing="$missing libc6-dev" ;; esac # gcc only recommends the headers
-	case "$missing " in *" chromium "*) missing="$missing chromium-headless-shell" ;; esac # faster, but not on every system
+debian=
+for package in $missing; do
+	case $package in
+	nodejs | npm) ;;
+	gcc) debian="$debian gcc libc6-dev" ;;                          # gcc only recommends the headers
+	chromium) debian="$debian chromium chromium-headless-shell" ;; # faster, but not on every system
+	*) debian="$debian $package" ;;
+	esac
+done
+if [ -n "$debian" ] && [ $mode != check ]; then
 	# shellcheck disable=SC2086 # one word per package
-	install_missing $missing || true
+	install_missing $debian || true
 	find_missing "$@"
 fi
 [ -n "$missing" ] || exit 0
 
-missing=$(echo "$missing" | sed 's/nodejs/nodejs (20.19 or newer)/')
+missing=$(echo "$missing" | sed "s,nodejs,nodejs ($node_version or newer; download it from https://nodejs.org/),")
 case $mode in
 check) echo "not installed:$missing" && exit 1 ;;
 optional) say "not installed, so their tests will be skipped:$missing" ;;

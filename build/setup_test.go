@@ -70,6 +70,19 @@ func TestSetupWithoutApt(t *testing.T) {
 	}
 }
 
+// TestSetupWithOldNodeJS: Debian's package would not help, so the message names the download.
+func TestSetupWithOldNodeJS(t *testing.T) {
+	t.Parallel()
+	s := newFakeSystem(t)
+	s.script("bin/node", "exit 1")
+	s.script("bin/apt-get", "")
+	s.script("bin/sudo", "")
+	out, err := s.setup("nodejs", "npm")
+	if err == nil || strings.Contains(out, "apt-get") || !strings.Contains(out, "26 or newer; download it from https://nodejs.org/") {
+		t.Errorf("%v: %s", err, out)
+	}
+}
+
 // TestSetupThroughSudo: although sudo clears the environment, package scripts may not start
 // services, and the administrator's own policy is back afterwards.
 func TestSetupThroughSudo(t *testing.T) {

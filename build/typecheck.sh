@@ -5,7 +5,7 @@ set -eu
 cd "$(dirname "$0")/.."
 . build/env.sh
 
-version=7.0.2
+version=7.1.2
 tools=.tools/typescript-$version
 tsc=$tools/node_modules/.bin/tsc
 

@@ -35,7 +35,8 @@ export function useSoapForm(kind: string, fields: Field[], form: FormContext): {
   const change = (path: Path, value: unknown) => {
     if (path.length !== 1 || path[0] !== 'type') {
       if (path[0] === 'soap') setChosen(true)
-      return form.change(path, value)
+      form.change(path, value)
+      return
     }
     setChosen(value === 'soap')
     const storedType = getAt(form.stored, ['type'])

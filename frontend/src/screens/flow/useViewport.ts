@@ -1,5 +1,5 @@
 // The viewport moves only for a new layout, a resized window, or on the user's request.
-import { useReactFlow, useStore, useStoreApi } from '@xyflow/react'
+import { useOptionsStore, useReactFlow, useReactFlowStoreApi, useViewportStore } from '@xyflow/react'
 import { type KeyboardEvent, useEffectEvent, useLayoutEffect } from 'react'
 import { type Card, cardHeight } from './geometry'
 import type { Layout } from './layout'
@@ -17,8 +17,9 @@ const shift = (start: number, end: number, view: number) => Math.max(margin - st
 
 export function useViewport(layout: Layout) {
   const flow = useReactFlow()
-  const store = useStoreApi()
-  const width = useStore((state) => (state.panZoom ? state.width : 0))
+  const store = useReactFlowStoreApi().viewportStore
+  const movable = useOptionsStore((state) => state.panZoom !== null)
+  const width = useViewportStore((state) => (movable ? state.width : 0))
   const fit = (layout: Layout, zoomOf: typeof wholeZoom) => {
     const { width, height } = store.getState()
     const zoom = zoomOf(layout, { width, height })

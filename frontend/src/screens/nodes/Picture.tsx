@@ -4,7 +4,7 @@
 import '@xyflow/react/dist/base.css'
 import './picture.css'
 import { Button } from '@mantine/core'
-import { BaseEdge, EdgeLabelRenderer, getStraightPath, Handle, Position, ReactFlow, ReactFlowProvider, useReactFlow, useStore, type Edge, type EdgeProps, type Node as FlowNode, type NodeProps } from '@xyflow/react'
+import { BaseEdge, EdgeLabelRenderer, getStraightPath, Handle, Position, ReactFlow, ReactFlowProvider, useReactFlow, useViewportStore, type Edge, type EdgeProps, type Node as FlowNode, type NodeProps } from '@xyflow/react'
 import { memo, useEffect, useMemo, useState } from 'react'
 import type { Cluster, Finding, Node, RollingRestart, Topology } from '../../api/types'
 import { useFindingsOf } from '../../shared/health/useHealth'
@@ -70,14 +70,14 @@ function Flow({ cluster, topology, restart, revision }: Props) {
   )
 }
 
-const fit = { padding: 0.1, maxZoom: 1.25 }
+const fit = { padding: '4.5%', maxZoom: 1.25 } as const
 const plain = { hideAttribution: true }
 
 /** Nearer, farther, all of it; all of it by itself when nodes come and go, or the place for the picture changes. */
 function Tools({ shape }: { shape: string }) {
   const flow = useReactFlow()
-  const width = useStore((state) => state.width)
-  const height = useStore((state) => state.height)
+  const width = useViewportStore((state) => state.width)
+  const height = useViewportStore((state) => state.height)
   useEffect(() => {
     const frame = requestAnimationFrame(() => void flow.fitView(fit))
     return () => cancelAnimationFrame(frame)
@@ -126,7 +126,7 @@ function flowEdges(ways: Way[], layout: ReturnType<typeof layoutOf>, hand: strin
 }
 
 const CardBox = memo(function CardBox({ data }: NodeProps<CardNode>) {
-  const small = useStore((state) => state.transform[2] < far)
+  const small = useViewportStore((state) => state.transform[2] < far)
   return (
     <>
       {(['top', 'right', 'bottom', 'left'] as const).map((side) => (

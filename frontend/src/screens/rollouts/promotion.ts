@@ -36,7 +36,10 @@ export const promotionStep = (to: Cluster, digest: string, prepare: (signal: Abo
   // In this order, an earlier request that is still running is either found or makes the new one a conflict.
   const { plan, request } = await prepare(signal)
   const earlier = await arrived()
-  if (earlier !== undefined && !isOlder(plan)) return progress.set(to.id, { revision: earlier })
+  if (earlier !== undefined && !isOlder(plan)) {
+    await progress.set(to.id, { revision: earlier })
+    return
+  }
   const untouched = () => progress.set(to.id, { state: 'pending', before: undefined })
   if (earlier === undefined && progress.target(to.id).before !== plan.revision) await untouched()
   if (plan.digest !== digest) throw new Postponed(t('rollout.moved'))
@@ -50,7 +53,10 @@ export const promotionStep = (to: Cluster, digest: string, prepare: (signal: Abo
     merged = await api.merge(to.id, { body: { ...request, digest, revision: plan.revision, reason: reasonOf(progress.rollout) } }, { headers: confirmed(to) })
   } catch (error) {
     const revision = await arrived()
-    if (revision !== undefined && !isOlder(plan)) return progress.set(to.id, { revision })
+    if (revision !== undefined && !isOlder(plan)) {
+      await progress.set(to.id, { revision })
+      return
+    }
     if (revision === undefined && !isUnavailable(error) && problemOf(error).status < 500) await untouched()
     throw isConflict(error) && revision === undefined ? new Postponed(t('rollout.moved')) : error
   }

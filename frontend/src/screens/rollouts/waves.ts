@@ -48,7 +48,10 @@ async function runTarget(progress: Progress, cluster: string, step: Step | strin
       await step(progress, signal)
     }
     await progress.set(cluster, { state: 'observing', changed: true, reason: undefined, detail: undefined })
-    if (progress.rollout.source) return await verify(progress, cluster, signal)
+    if (progress.rollout.source) {
+      await verify(progress, cluster, signal)
+      return
+    }
     await observe(progress.target(cluster), progress.rollout.observe_seconds, signal)
     await progress.set(cluster, { state: 'done' })
   } catch (error) {

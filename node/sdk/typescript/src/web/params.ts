@@ -70,7 +70,10 @@ export class URLSearchParams {
   set(name: unknown, value: unknown): void {
     const matches = matcher(name);
     const first = this.#pairs.find(matches);
-    if (first === undefined) return this.append(name, value);
+    if (first === undefined) {
+      this.append(name, value);
+      return;
+    }
     first[1] = wellFormed(value);
     this.#pairs = this.#pairs.filter((pair) => pair === first || !matches(pair));
     this.#changed?.();
