@@ -202,6 +202,10 @@ linters:
       statements: 50
       ignore-comments: true
 
+    modernize:
+      # A literal that names its embedded type shows where each field is declared.
+      disable: [embedlit]
+
     revive:
       rules:
         - name: argument-limit
@@ -232,6 +236,10 @@ linters:
       - path: ^odb/sqldb/server\.go$
         linters: [unused]
         text: unansweredFor
+      # These files predate strings.CutLast.
+      - path: ^(build/inventory/npm|node/internal/connector/http/link|odb/dsn)\.go$
+        linters: [modernize]
+        text: stringscut
       # Calls of Wails take the context of its window, whoever asks for them.
       - path: ^app/desktop/
         linters: [contextcheck]

@@ -7,10 +7,10 @@ SHELL       := /bin/bash
 MAKEFLAGS   += --no-print-directory
 
 # The Go tools, each pinned and kept in a folder that carries its version.
-GOLANGCI_VERSION  := v2.15.0
-BENCHSTAT_VERSION := v0.0.0-20260908200009-22c9c6c9d4da
-VULNCHECK_VERSION := v1.9.0
-NFPM_VERSION      := v2.45.1
+GOLANGCI_VERSION  := v2.16.0
+BENCHSTAT_VERSION := v0.0.0-20260929162123-406019bb8b68
+VULNCHECK_VERSION := v1.11.0
+NFPM_VERSION      := v2.49.1
 WINRES_VERSION    := v0.3.3
 H2SPEC_VERSION    := v2.2.1+incompatible
 # MySQL, which Debian does not have: the one of make test-integration, and those that make chaos tries as well.

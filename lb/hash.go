@@ -64,8 +64,6 @@ func mixBits(x uint64) uint64 {
 
 // stripPort returns an address without its port.
 func stripPort(hostPort string) string {
-	if i := strings.LastIndexByte(hostPort, ':'); i >= 0 {
-		return hostPort[:i]
-	}
-	return hostPort
+	host, _, _ := strings.CutLast(hostPort, ":")
+	return host
 }

@@ -46,7 +46,7 @@ func tinyModule(t *testing.T) string {
 	}
 	root := t.TempDir()
 	writeFiles(t, root, map[string]string{
-		"go.mod":                   "module tiny\ngo 1.26\n",
+		"go.mod":                   "module tiny\ngo 1.27\n",
 		"testkit/inputs.go":        string(kit),
 		"cmd/main.go":              "package main\nfunc main() { println(1) }",
 		"python/sdk/a.py":          "1",

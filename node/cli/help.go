@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"signalbox.internal/node/cli/command"
 )
@@ -55,8 +56,8 @@ func usage(c *cobra.Command, groups []group) error {
 	case c.HasAvailableSubCommands():
 		section(&b, "Commands", commandLines(c.Commands()))
 	}
-	section(&b, "Flags", c.LocalNonPersistentFlags().FlagUsages())
-	section(&b, "Global flags", c.Root().PersistentFlags().FlagUsages())
+	section(&b, "Flags", flagLines(c.LocalNonPersistentFlags()))
+	section(&b, "Global flags", flagLines(c.Root().PersistentFlags()))
 	if c.HasAvailableSubCommands() {
 		fmt.Fprintf(&b, "\nRun %q for more information about a command.\n", c.CommandPath()+" COMMAND --help")
 	}
@@ -68,6 +69,12 @@ func section(b *strings.Builder, title, body string) {
 	if body = strings.TrimRight(body, " \n"); body != "" {
 		fmt.Fprintf(b, "\n%s:\n%s\n", title, body)
 	}
+}
+
+// flagLines describes flags. A switch is shown without the value that it does not need.
+func flagLines(flags *pflag.FlagSet) string {
+	const value = "[=true|false]"
+	return strings.ReplaceAll(flags.FlagUsages(), value, strings.Repeat(" ", len(value)))
 }
 
 func commandLines(commands []*cobra.Command) string {

@@ -12,8 +12,7 @@ import (
 	"hash"
 	"hash/crc32"
 	"unicode/utf8"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"signalbox.internal/node/library/fault"
 )
@@ -82,20 +81,14 @@ func RandomBytes(n int) ([]byte, error) {
 // UUID gives a new UUID of version 4 (random) or 7 (random, sorted by time). Another
 // version has code "random.version".
 func UUID(version int) (string, error) {
-	var id uuid.UUID
-	var err error
 	switch version {
 	case 4:
-		id, err = uuid.NewRandom()
+		return uuid.NewV4().String(), nil
 	case 7:
-		id, err = uuid.NewV7()
+		return uuid.NewV7().String(), nil
 	default:
 		return "", fault.New("random.version", "version is %d; expected 4 or 7", version)
 	}
-	if err != nil {
-		return "", fault.New("random.version", "cannot generate random bytes: %v", err)
-	}
-	return id.String(), nil
 }
 
 // write writes bytes as "text" (which must be UTF-8), "hex", "base64" or "base64url".

@@ -154,6 +154,9 @@ func (c *guardedConn) CheckNamedValue(v *driver.NamedValue) error {
 		}
 		return nil
 	}
+	if isTimestamp(v.Value) {
+		return nil // the driver would leave its own type to package sql, which rejects it
+	}
 	return c.run(func() error {
 		if n, ok := c.inner.(driver.NamedValueChecker); ok {
 			return n.CheckNamedValue(v)

@@ -19,6 +19,11 @@ func Blob(b []byte) any { return ora.Blob{Data: b} }
 // its zone, which makes Oracle convert a DATE or TIMESTAMP column before it compares them.
 func Timestamp(t time.Time) any { return ora.TimeStamp(t.UTC()) }
 
+func isTimestamp(v any) bool {
+	_, ok := v.(ora.TimeStamp)
+	return ok
+}
+
 // Code returns the number of an error that the database or its listener gave (1
 // of ORA-00001); 0 when err is none.
 func Code(err error) int {

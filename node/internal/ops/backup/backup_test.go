@@ -236,7 +236,7 @@ func TestWrongFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	scrypt.SetWorkFactor(cheap)
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

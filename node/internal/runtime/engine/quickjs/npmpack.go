@@ -47,7 +47,7 @@ func (s *scan) packageOf(file string) *manifest {
 			return linked
 		}
 		m := s.manifestIn(dir)
-		if _, name, ok := cutLast(filepath.ToSlash(dir), "/node_modules/"); ok && name == packageName(name) {
+		if _, name, ok := strings.CutLast(filepath.ToSlash(dir), "/node_modules/"); ok && name == packageName(name) {
 			m = cmp.Or(m, &manifest{dir: dir})
 			m.Name = cmp.Or(m.Name, name)
 			s.manifests[dir] = m
@@ -57,13 +57,6 @@ func (s *scan) packageOf(file string) *manifest {
 			linked = m
 		}
 	}
-}
-
-func cutLast(s, sep string) (before, after string, found bool) {
-	if i := strings.LastIndex(s, sep); i >= 0 {
-		return s[:i], s[i+len(sep):], true
-	}
-	return s, "", false
 }
 
 // onDisk returns the absolute path of a file that esbuild names relative to the package.
