@@ -121,7 +121,7 @@ type pipe struct {
 func (p *pipe) Read(buffer []byte) (int, error) {
 	n, err := p.channel.Read(buffer)
 	if err != nil {
-		p.session.End(remote.ErrLost)
+		err = p.lost()
 	}
 	for data := buffer[:n]; len(data) > 0; {
 		if p.rest <= 0 {
@@ -151,12 +151,18 @@ func (p *pipe) Read(buffer []byte) (int, error) {
 func (p *pipe) Write(data []byte) (int, error) {
 	n, err := p.channel.Write(data)
 	if err != nil {
-		p.session.End(remote.ErrLost)
+		err = p.lost()
 	}
 	if len(data) >= 8<<10 { // only content is this large, and the server's window limits it
 		p.session.Transfers.Touch()
 	}
 	return n, err
+}
+
+// lost ends the session. Its result replaces the channel's io.EOF, which would pass for the end of a file.
+func (p *pipe) lost() error {
+	p.session.End(remote.ErrLost)
+	return remote.ErrLost
 }
 
 // Close implements [io.Closer].
