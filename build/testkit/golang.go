@@ -19,7 +19,7 @@ func Go(tb testing.TB, args ...string) *exec.Cmd {
 		flags += " -trimpath"
 	}
 	cmd := exec.CommandContext(tb.Context(), "go", args...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS="+flags)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOEXPERIMENT=", "GOFLAGS="+flags)
 	return cmd
 }
 

@@ -147,7 +147,12 @@ func raceSuite(name string, flags []string, packages ...string) suite {
 		return goSuite(name, flags, packages...)
 	}
 	s := goSuite(name+" (race detector)", slices.Concat(race, flags), packages...)
-	s.env = []string{"CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0"} // by default it waits a second per process
+	s.env = []string{
+		"CGO_ENABLED=1",
+		"GORACE=atexit_sleep_ms=0", // by default it waits a second per process
+		// Uninstrumented packages would allocate past the detector, which then reports reused memory as a race.
+		"GOEXPERIMENT=nosizespecializedmalloc",
+	}
 	return s
 }
 
