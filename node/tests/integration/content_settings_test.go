@@ -28,7 +28,7 @@ func TestJobRunsAreRedacted(t *testing.T) {
 	}
 	shown := func(id string) string {
 		r := kittest.Must(s.API.Run(ctx, id))(t)
-		return fmt.Sprintf("%.30s|%.30s|%s", r.Payload, r.Output, r.Withheld)
+		return fmt.Sprintf("%.30s|%.30s|%s", string(r.Payload), r.Output, r.Withheld)
 	}
 	const short = `{"iban":"DE02","n":1}`
 	long := `{"iban":"` + strings.Repeat("7", 2*odb.MaxRunOutput) + `"}`
