@@ -107,10 +107,10 @@ linters:
               desc: only node/internal/runtime/engine/quickjs bundles TypeScript
         drivers:
           list-mode: lax
-          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/odb/internal/sqlitefile/**", "!**/node/internal/connector/sql/**", "!**/node/internal/connector/readings/**", "!**/node/internal/telemetry/messagelog/**", "!**/node/tests/**", "!**/build/**"]
+          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/odb/internal/sqlitefile/**", "!**/node/internal/connector/sql/**", "!**/node/internal/connector/common/readings/**", "!**/node/internal/telemetry/messagelog/**", "!**/node/tests/**", "!**/build/**"]
           deny:
             - pkg: github.com/ncruces/go-sqlite3
-              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/internal/telemetry/messagelog and node/internal/connector/readings
+              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/internal/telemetry/messagelog and node/internal/connector/common/readings
             - pkg: github.com/jackc/pgx
               desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/internal/telemetry/messagelog
             - pkg: github.com/go-sql-driver/mysql

@@ -10,14 +10,14 @@ import (
 
 	"signalbox.internal/app"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 func TestRolloutStoresNoRehearsedValues(t *testing.T) {
 	t.Parallel()
 	const value = "DE02120300000000202051"
-	summary := rehearsals.Summary{
-		ID: "r1", State: rehearsals.Finished, Verdict: rehearsals.VerdictDifferent, Total: 3, Counts: rehearsals.Counts{Equal: 2, Different: 1},
+	summary := rehearsalapi.Summary{
+		ID: "r1", State: rehearsalapi.Finished, Verdict: rehearsalapi.VerdictDifferent, Total: 3, Counts: rehearsalapi.Counts{Equal: 2, Different: 1},
 	}
 	withRehearsal := func(version int64, rehearsal any) map[string]any {
 		return map[string]any{
@@ -28,10 +28,10 @@ func TestRolloutStoresNoRehearsedValues(t *testing.T) {
 	r := start(t, "", nil)
 	stored := ok[app.Rollout](r, r.do("POST", "/api/rollouts", withRehearsal(0, summary)))
 
-	example := rehearsals.Example{Before: json.RawMessage(`"` + value + `"`)}
-	for name, full := range map[string]rehearsals.Rehearsal{
-		"an example":  {Summary: summary, Differences: []rehearsals.Difference{{Field: "iban", Example: example}}},
-		"an omission": {Summary: summary, Omissions: []rehearsals.Omission{{Text: value}}},
+	example := rehearsalapi.Example{Before: json.RawMessage(`"` + value + `"`)}
+	for name, full := range map[string]rehearsalapi.Rehearsal{
+		"an example":  {Summary: summary, Differences: []rehearsalapi.Difference{{Field: "iban", Example: example}}},
+		"an omission": {Summary: summary, Omissions: []rehearsalapi.Omission{{Text: value}}},
 	} {
 		for method, path := range map[string]string{"POST": "/api/rollouts", "PUT": "/api/rollouts/" + stored.ID} {
 			got := r.do(method, path, withRehearsal(stored.Version, full))

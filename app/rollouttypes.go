@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 // Rollout is a promotion or a binary upgrade of several clusters in waves. The page runs it and
@@ -81,7 +81,7 @@ type RolloutTarget struct {
 	Inherited  bool                     `json:"inherited,omitempty" jsonschema:"a verification has failed because of an earlier promotion"`
 	Calls      []client.VerifiedCalls   `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
 
-	Rehearsal         *rehearsals.Summary `json:"rehearsal,omitempty" jsonschema:"the verdict and counts of the latest rehearsal; its examples stay on the cluster"`
-	RehearsalAccepted bool                `json:"rehearsal_accepted,omitempty" jsonschema:"the user has accepted the rehearsal's differences, or that it has no result"`
-	RehearsalSkipped  string              `json:"rehearsal_skipped,omitempty" jsonschema:"why the cluster could not rehearse: older or forbidden"`
+	Rehearsal         *rehearsalapi.Summary `json:"rehearsal,omitempty" jsonschema:"the verdict and counts of the latest rehearsal; its examples stay on the cluster"`
+	RehearsalAccepted bool                  `json:"rehearsal_accepted,omitempty" jsonschema:"the user has accepted the rehearsal's differences, or that it has no result"`
+	RehearsalSkipped  string                `json:"rehearsal_skipped,omitempty" jsonschema:"why the cluster could not rehearse: older or forbidden"`
 }

@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 const (
@@ -28,7 +28,7 @@ type todoMark struct {
 	newest time.Time // of the runs and outcomes that the item names
 }
 
-func markOf(item todo.TodoItem) todoMark {
+func markOf(item todoapi.TodoItem) todoMark {
 	mark := todoMark{count: item.Count}
 	see := func(at time.Time) {
 		if at.After(mark.newest) {
@@ -46,16 +46,16 @@ func markOf(item todo.TodoItem) todoMark {
 
 // hasNewDecision reports whether a known item has a further approval or outcome. Further failures with a
 // known cause need no new decision.
-func hasNewDecision(item todo.TodoItem, before todoMark) bool {
-	if item.Kind != todo.KindApproval && item.Kind != todo.KindOutcome {
+func hasNewDecision(item todoapi.TodoItem, before todoMark) bool {
+	if item.Kind != todoapi.KindApproval && item.Kind != todoapi.KindOutcome {
 		return false
 	}
-	allNamed := before.count <= todo.MaxEntries // otherwise, completing one reveals another
+	allNamed := before.count <= todoapi.MaxEntries // otherwise, completing one reveals another
 	return item.Count > before.count || allNamed && markOf(item).newest.After(before.newest)
 }
 
 // update returns the subjects of the items that are new since the previous list.
-func (t *todoTracker) update(list todo.TodoList) (subjects []string) {
+func (t *todoTracker) update(list todoapi.TodoList) (subjects []string) {
 	known := make(map[string]todoMark, len(list.Items))
 	partial := len(list.Incomplete) > 0 || list.Omitted > 0
 	if partial { // a missing item may still be open
@@ -102,12 +102,12 @@ func (c *conn) checkTodo(ctx context.Context) {
 	}
 }
 
-func (c *conn) readTodo(ctx context.Context, token string) (todo.TodoList, error) {
+func (c *conn) readTodo(ctx context.Context, token string) (todoapi.TodoList, error) {
 	cl, err := c.client(c.via(), token)
 	if err != nil {
-		return todo.TodoList{}, err
+		return todoapi.TodoList{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, todoTimeout)
 	defer cancel()
-	return client.Call(ctx, cl, todo.ListTodo, wire.None{})
+	return client.Call(ctx, cl, todoapi.ListTodo, wire.None{})
 }

@@ -5,27 +5,27 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 func TestTodoItemsAreAnnouncedOnce(t *testing.T) {
 	t.Parallel()
-	approvals := func(count, newest int64) todo.TodoItem {
-		return todo.TodoItem{ID: "a", Kind: todo.KindApproval, Subject: "buy", Count: count, Runs: []todo.TodoRun{{Since: time.Unix(newest, 0)}}}
+	approvals := func(count, newest int64) todoapi.TodoItem {
+		return todoapi.TodoItem{ID: "a", Kind: todoapi.KindApproval, Subject: "buy", Count: count, Runs: []todoapi.TodoRun{{Since: time.Unix(newest, 0)}}}
 	}
-	failures := func(count int64) todo.TodoItem {
-		return todo.TodoItem{ID: "f", Kind: todo.KindFailedMessages, Subject: "save", Count: count}
+	failures := func(count int64) todoapi.TodoItem {
+		return todoapi.TodoItem{ID: "f", Kind: todoapi.KindFailedMessages, Subject: "save", Count: count}
 	}
-	listOf := func(items ...todo.TodoItem) todo.TodoList { return todo.TodoList{Items: items} }
+	listOf := func(items ...todoapi.TodoItem) todoapi.TodoList { return todoapi.TodoList{Items: items} }
 	steps := []struct {
 		name string
-		list todo.TodoList
+		list todoapi.TodoList
 		want []string
 	}{
 		{"the first list", listOf(approvals(1, 1)), nil},
 		{"a new item", listOf(approvals(1, 1), failures(1)), []string{"save"}},
 		{"more failures with that cause", listOf(approvals(1, 1), failures(9)), nil},
-		{"an incomplete list", todo.TodoList{Incomplete: []todo.TodoGap{{Source: todo.SourceMessages}}}, nil},
+		{"an incomplete list", todoapi.TodoList{Incomplete: []todoapi.TodoGap{{Source: todoapi.SourceMessages}}}, nil},
 		{"the same items again", listOf(approvals(1, 1), failures(9)), nil},
 		{"one approval replaces another", listOf(approvals(1, 2)), []string{"buy"}},
 		{"further approvals", listOf(approvals(30, 3)), []string{"buy"}},

@@ -5,13 +5,13 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/telemetry/history"
+	"signalbox.internal/node/internal/telemetry/timeseries"
 	"signalbox.internal/odb"
 )
 
 // openFigures builds what keeps the figures of the node and reads those of all.
 func (n *Node) openFigures(context.Context) error {
-	n.figures = history.New(history.Config{
+	n.figures = timeseries.New(timeseries.Config{
 		Node:     n.cfg.Name,
 		Recorder: n.recorder,
 		Redis:    n.redis,

@@ -13,7 +13,7 @@ func (n *Node) toolCalls(invoker *service.Invoker) mcp.Config {
 	return mcp.Config{
 		Invoker:  invoker,
 		Services: n.registry,
-		Ledger:   n.outcomes,
+		Outcomes: n.outcomes,
 		Runs:     n.workflows,
 		Version:  n.opts.Version,
 	}

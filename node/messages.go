@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/internal/storage/purge"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/traffic/failures"
@@ -84,8 +84,8 @@ func (n *Node) failedFiles(ctx context.Context) func(channelID, messageID string
 }
 
 // trials returns what runs undeployed code with the input of a message.
-func (n *Node) trials() *trial.Runner {
-	return trial.New(trial.Config{
+func (n *Node) trials() *rehearse.Runner {
+	return rehearse.New(rehearse.Config{
 		Messages: n.failures,
 		Services: n.services,
 		Timeout:  n.cfg.ServiceTimeout,

@@ -72,11 +72,11 @@ import (
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/node/internal/telemetry/diagnostics"
 	"signalbox.internal/node/internal/telemetry/events"
-	"signalbox.internal/node/internal/telemetry/history"
 	"signalbox.internal/node/internal/telemetry/logstore"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/telemetry/otlp"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/telemetry/timeseries"
 	"signalbox.internal/node/internal/traffic/acme"
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/internal/traffic/consumer"
@@ -158,7 +158,7 @@ type Node struct {
 	logs      *logstore.Reader // of all nodes
 	diagnosis *diagnostics.Nodes
 	state     *state.State
-	outcomes  *outcomes.Ledger
+	outcomes  *outcomes.Store
 	ledger    *ledger.Ledger
 
 	security  *security.Manager
@@ -214,7 +214,7 @@ type Node struct {
 	schedule     *jobs.Schedule
 	redis        *kv.Store
 	floating     *floating.Floating
-	figures      *history.Archive
+	figures      *timeseries.Archive
 	messages     *messagelog.Log
 	failures     *failures.Manager
 	samples      *samples.Source

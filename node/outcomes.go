@@ -14,11 +14,11 @@ import (
 	"signalbox.internal/node/service"
 )
 
-func (n *Node) newOutcomes() *outcomes.Ledger {
+func (n *Node) newOutcomes() *outcomes.Store {
 	return outcomes.New(outcomes.Config{
 		Node:    n.cfg.Name,
 		Dir:     filepath.Join(n.cfg.Dir, datadir.Outcomes),
-		Store:   n.store,
+		ODB:     n.store,
 		Secrets: n.book.Secrets(),
 		Now:     n.clock.Now,
 		Log:     n.log,

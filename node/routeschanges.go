@@ -10,8 +10,8 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/changeset/revisionadmin"
-	"signalbox.internal/node/internal/ops/deployment"
-	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
+	"signalbox.internal/node/internal/ops/deployplan"
+	"signalbox.internal/node/internal/ops/deployplan/serviceadmin"
 	"signalbox.internal/node/internal/ops/keyrotation"
 	"signalbox.internal/node/internal/ops/keyrotation/keyadmin"
 	"signalbox.internal/node/internal/ops/project/projectadmin"
@@ -96,7 +96,7 @@ func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
 		Changed:  n.changed,
 		Problems: n.rec.Problems,
 		Tools:    n.toolChecker(),
-		Code: deployment.Planner{
+		Code: deployplan.Planner{
 			Deployer:          n.deployer,
 			Services:          n.registry,
 			CheckUse:          n.outgoing.CheckUse,

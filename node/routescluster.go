@@ -19,11 +19,11 @@ import (
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
 	"signalbox.internal/node/internal/storage/pause"
-	"signalbox.internal/node/internal/storage/placement/databaseadmin"
+	"signalbox.internal/node/internal/storage/placement/placementadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/diagnostics/supportadmin"
-	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
+	"signalbox.internal/node/internal/telemetry/timeseries/timeseriesadmin"
 	"signalbox.internal/node/internal/traffic/acme/acmeadmin"
 	"signalbox.internal/node/upgrade"
 )
@@ -33,7 +33,7 @@ func (n *Node) clusterRoutes(env *endpoint.Env) []endpoint.Route {
 	status := n.statusHandlers(env)
 	return slices.Concat(
 		logadmin.Handlers{Logs: n.logs}.Routes(),
-		figuresadmin.Handlers{Figures: n.cluster.Figures}.Routes(),
+		timeseriesadmin.Handlers{Figures: n.cluster.Figures}.Routes(),
 		flowadmin.Handlers{Flow: n.flow.Flow}.Routes(),
 		hostadmin.Handlers{}.Routes(),
 		auditadmin.Handlers{}.Routes(),
@@ -82,8 +82,8 @@ func (n *Node) upgradeHandlers() upgradeadmin.Handlers {
 	}
 }
 
-func (n *Node) databaseHandlers() databaseadmin.Handlers {
-	return databaseadmin.Handlers{
+func (n *Node) databaseHandlers() placementadmin.Handlers {
+	return placementadmin.Handlers{
 		ClusterName: n.cfg.Cluster,
 		ODB:         n.place,
 		Cluster:     n.cluster,

@@ -11,8 +11,8 @@ import (
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
+	"signalbox.internal/node/internal/runtime/rehearse/trialadmin"
 	"signalbox.internal/node/internal/runtime/state/stateadmin"
-	"signalbox.internal/node/internal/runtime/trial/trialadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/internal/traffic/channel/channeladmin"
@@ -63,7 +63,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		workflows.Routes(),
 		n.todoHandlers(env, workflows).Routes(),
 		outcomeadmin.Handlers{
-			Ledger:    n.outcomes,
+			Store:     n.outcomes,
 			Messages:  n.failures,
 			Workflows: workflows,
 		}.Routes(),

@@ -24,7 +24,7 @@ var packages = []location{
 	{dirs: []string{"frontend/api"}, prefix: "App"},
 	{dirs: []string{"app"}, prefix: "App"},
 	{dirs: []string{"node/internal/integration/model"}, prefix: integrationPrefix},
-	{dirs: []string{wireDir + "/integrations"}, prefix: integrationPrefix},
+	{dirs: []string{wireDir + "/integrationapi"}, prefix: integrationPrefix},
 	{dirs: []string{"odb"}, prefix: "Odb", onDemand: true},
 	{dirs: []string{wireDir}, prefix: "Wire"},
 }

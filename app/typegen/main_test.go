@@ -104,7 +104,7 @@ type Config struct{ A int }
 	write("frontend/api/a.go", "package api\n\n// Page is of both.\ntype Page struct {\n\tA int `json:\"a\"`\n}\n")
 	write("odb/a.go", "package odb\n\n// Role is one.\ntype Role string\n\nconst (\n\tA Role = \"a\"\n\tB Role = \"b\"\n)\n\n// Fault is wrong.\ntype Fault struct {\n\tText string `json:\"text\"` // what\n}\n\n// Unused is not reached.\ntype Unused struct {\n\tA int `json:\"a\"`\n}\n")
 	write("node/internal/integration/model/a.go", "package model\n\ntype Step struct {\n\tA int `json:\"a\"`\n}\n")
-	write("node/wire/integrations/a.go", "package integrations\n\nimport (\"signalbox.internal/node/api\"; \"signalbox.internal/node/internal/integration/model\")\n\ntype Saved struct {\n\tA model.Step `json:\"a\"`\n\tB api.Base `json:\"b\"`\n}\n")
+	write("node/wire/integrationapi/a.go", "package integrationapi\n\nimport (\"signalbox.internal/node/api\"; \"signalbox.internal/node/internal/integration/model\")\n\ntype Saved struct {\n\tA model.Step `json:\"a\"`\n\tB api.Base `json:\"b\"`\n}\n")
 	files, err := generate(dir)
 	if err != nil {
 		t.Fatal(err)

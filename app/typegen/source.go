@@ -44,7 +44,7 @@ func readAll(root string) ([]*source, error) {
 		dir := path.Join(wireDir, f.Name())
 		listed := slices.ContainsFunc(packages, func(l location) bool { return slices.Contains(l.dirs, dir) })
 		if f.IsDir() && !listed {
-			prefix := strings.ToUpper(f.Name()[:1]) + f.Name()[1:]
+			prefix := strings.ToUpper(f.Name()[:1]) + strings.TrimSuffix(f.Name()[1:], "api")
 			locations = append(locations, location{dirs: []string{dir}, prefix: prefix})
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // incidents leaves each kind of work half done. The returned function repairs it as an operator
@@ -19,7 +19,7 @@ func (s *site) incidents() (repair func()) {
 	}
 	s.verify()
 	return func() {
-		s.awaitTodo("the incidents", hasKinds(todo.KindFailedMessages, todo.KindOutcome, todo.KindRejectedRecords))
+		s.awaitTodo("the incidents", hasKinds(todoapi.KindFailedMessages, todoapi.KindOutcome, todoapi.KindRejectedRecords))
 		for _, repair := range repairs {
 			repair()
 			s.verify()

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // sendCatalog puts a complete catalog into the inbox. The mirrored table must then have exactly these articles.
@@ -37,8 +37,8 @@ func (s *site) shrinkCatalog() {
 	s.verify()
 	before := len(s.catalog)
 	s.sendCatalog(s.catalog[0])
-	items := s.awaitTodo("a removal", hasKinds(todo.KindRemoval))
-	removal := items[slices.IndexFunc(items, func(item todo.TodoItem) bool { return item.Kind == todo.KindRemoval })].Removal
+	items := s.awaitTodo("a removal", hasKinds(todoapi.KindRemoval))
+	removal := items[slices.IndexFunc(items, func(item todoapi.TodoItem) bool { return item.Kind == todoapi.KindRemoval })].Removal
 	var rows int
 	s.must(s.warehouse.QueryRow("SELECT count(*) FROM catalog").Scan(&rows))
 	if rows != before {

@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // oldRelease has projects and devices, but no merges, integrations or workflows.
@@ -62,7 +62,7 @@ func TestMonth(t *testing.T) {
 	m.phase("a removal", m.onSites((*site).shrinkCatalog))
 	for _, s := range append(m.sites, m.test) {
 		s.awaitIdle()
-		s.awaitTodo("no item", func(items []todo.TodoItem) bool { return len(items) == 0 })
+		s.awaitTodo("no item", func(items []todoapi.TodoItem) bool { return len(items) == 0 })
 		s.stop()
 		s.verify()
 		t.Logf("the partners of %s hold the %d expected entries", s.name, len(s.expected))
@@ -145,6 +145,6 @@ func passMonth(s *site) {
 	s.expire()
 	s.run("set", "channel", "bank", "enabled=true")
 	s.workday()
-	s.awaitTodo("the order without approval", hasKinds(todo.KindFailedRuns))
+	s.awaitTodo("the order without approval", hasKinds(todoapi.KindFailedRuns))
 	s.run("workflow", "close", workflow, no)
 }

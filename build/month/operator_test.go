@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // These methods use Signalbox's lists only to find what an operator acts on.
@@ -79,18 +79,18 @@ func (s *site) failedFile(name string) string {
 }
 
 // awaitTodo waits until the to-do list is complete and satisfies a condition.
-func (s *site) awaitTodo(what string, holds func([]todo.TodoItem) bool) []todo.TodoItem {
+func (s *site) awaitTodo(what string, holds func([]todoapi.TodoItem) bool) []todoapi.TodoItem {
 	s.t.Helper()
-	var list todo.TodoList
+	var list todoapi.TodoList
 	s.await("the to-do list to have "+what, func() (_ bool, _ any, err error) {
-		list, err = client.Call(s.t.Context(), s.api(), todo.ListTodo, wire.None{})
+		list, err = client.Call(s.t.Context(), s.api(), todoapi.ListTodo, wire.None{})
 		return len(list.Incomplete) == 0 && holds(list.Items), list, err
 	})
 	return list.Items
 }
 
-func hasKinds(kinds ...string) func([]todo.TodoItem) bool {
-	return func(items []todo.TodoItem) bool {
+func hasKinds(kinds ...string) func([]todoapi.TodoItem) bool {
+	return func(items []todoapi.TodoItem) bool {
 		missing := slices.Clone(kinds)
 		for _, item := range items {
 			missing = slices.DeleteFunc(missing, func(kind string) bool { return kind == item.Kind })

@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 // rehearseOnMixedReleases runs while only a site's first node is upgraded. The others must be reported.
@@ -17,13 +17,13 @@ func (m *month) rehearseOnMixedReleases(s *site) {
 	code, err := os.ReadFile(m.source("billing.ts"))
 	s.must(err)
 	changed := client.NewPackage("billing", map[string][]byte{"billing.ts": append(code, "// changed\n"...)})
-	r, err := client.Call(s.t.Context(), s.api(), rehearsals.StartRehearsal, wire.Body[rehearsals.Request]{Body: rehearsals.Request{Packages: []client.Package{changed}}})
+	r, err := client.Call(s.t.Context(), s.api(), rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: rehearsalapi.Request{Packages: []client.Package{changed}}})
 	s.must(err)
-	id := rehearsals.IDInput{ID: r.ID}
+	id := rehearsalapi.IDInput{ID: r.ID}
 	s.await("a rehearsal without the older nodes", func() (bool, any, error) {
-		r, err := client.Call(s.t.Context(), s.api(), rehearsals.ShowRehearsal, id)
-		older := slices.ContainsFunc(r.Omissions, func(o rehearsals.Omission) bool { return strings.Contains(o.Text, "older release") })
-		return older && r.Incomplete && r.Verdict == rehearsals.VerdictNotRehearsed, r, err
+		r, err := client.Call(s.t.Context(), s.api(), rehearsalapi.ShowRehearsal, id)
+		older := slices.ContainsFunc(r.Omissions, func(o rehearsalapi.Omission) bool { return strings.Contains(o.Text, "older release") })
+		return older && r.Incomplete && r.Verdict == rehearsalapi.VerdictNotRehearsed, r, err
 	})
 }
 

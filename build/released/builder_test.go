@@ -12,8 +12,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // The checks in this file continue the state that the builder's integrations have stored.
@@ -46,14 +46,14 @@ func checkMirror(t *testing.T, n *nodetest.Node, v variant) {
 }
 
 // awaitTodo returns the to-do item of a kind about a subject.
-func awaitTodo(t *testing.T, n *nodetest.Node, kind, subject string) (item todo.TodoItem) {
+func awaitTodo(t *testing.T, n *nodetest.Node, kind, subject string) (item todoapi.TodoItem) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		list, err := client.Call(t.Context(), n.API, todo.ListTodo, wire.None{})
+		list, err := client.Call(t.Context(), n.API, todoapi.ListTodo, wire.None{})
 		if err != nil {
 			return err
 		}
-		i := slices.IndexFunc(list.Items, func(item todo.TodoItem) bool { return item.Kind == kind && item.Subject == subject })
+		i := slices.IndexFunc(list.Items, func(item todoapi.TodoItem) bool { return item.Kind == kind && item.Subject == subject })
 		if i < 0 {
 			return fmt.Errorf("the to-do list is %+v, want an item of the kind %s about %s", list, kind, subject)
 		}
@@ -67,7 +67,7 @@ func awaitTodo(t *testing.T, n *nodetest.Node, kind, subject string) (item todo.
 func checkTruncatedFile(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	putFile(t, inboxOf(n, "zones"), "second.csv", "Code,Name\nZ1,North\nZ2,So")
-	if removal := awaitTodo(t, n, todo.KindRemoval, "zones").Removal; removal.Reason != integrations.RemovalTruncated {
+	if removal := awaitTodo(t, n, todoapi.KindRemoval, "zones").Removal; removal.Reason != integrationapi.RemovalTruncated {
 		t.Errorf("the question is %+v, want one about a truncated file", removal)
 	}
 	awaitRows(t, n, "SELECT name FROM zones ORDER BY code", `[["North"],["South"]]`)
@@ -76,10 +76,10 @@ func checkTruncatedFile(t *testing.T, n *nodetest.Node) {
 // checkRemoval confirms the open question of catalog.
 func checkRemoval(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	removal := awaitTodo(t, n, todo.KindRemoval, "catalog").Removal
+	removal := awaitTodo(t, n, todoapi.KindRemoval, "catalog").Removal
 	awaitRows(t, n, "SELECT COUNT(*) FROM catalog", "[[4]]")
-	decision := wire.NameAndBody[integrations.RemovalDecision]{Name: "catalog", Body: integrations.RemovalDecision{ID: removal.ID}}
-	if confirmed, err := client.Call(t.Context(), n.API, integrations.ConfirmRemoval, decision); err != nil || confirmed.Outcome == "failed" {
+	decision := wire.NameAndBody[integrationapi.RemovalDecision]{Name: "catalog", Body: integrationapi.RemovalDecision{ID: removal.ID}}
+	if confirmed, err := client.Call(t.Context(), n.API, integrationapi.ConfirmRemoval, decision); err != nil || confirmed.Outcome == "failed" {
 		t.Fatalf("the confirmation returned %+v, %v", confirmed, err)
 	}
 	awaitRows(t, n, "SELECT sku, name FROM catalog", `[["A","Desk lamp"]]`)

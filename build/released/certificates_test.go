@@ -24,7 +24,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/releasekit"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 )
 
 // The released automatic certificates are disabled. A new directory URL would order another certificate, so
@@ -51,8 +51,8 @@ func servedCertificate(t *testing.T, n *nodetest.Node, host string) (served *x50
 func awaitActive(t *testing.T, n *nodetest.Node, name string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		list, err := client.Call(t.Context(), n.API, renewals.ListRenewals, wire.None{})
-		isActive := func(r renewals.Renewal) bool { return r.Name == name && r.State == renewals.StateActive }
+		list, err := client.Call(t.Context(), n.API, acmeapi.ListRenewals, wire.None{})
+		isActive := func(r acmeapi.Renewal) bool { return r.Name == name && r.State == acmeapi.StateActive }
 		if err == nil && !slices.ContainsFunc(list.Items, isActive) {
 			return fmt.Errorf("the renewals are %+v, want %s to be active", list.Items, name)
 		}

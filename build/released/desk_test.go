@@ -12,8 +12,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 // The checks in this file continue the work of the packages family and desk.
@@ -41,12 +41,12 @@ func checkChildRuns(t *testing.T, n *nodetest.Node, v variant) {
 func checkToolCall(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	for call := range slices.Chunk([]string{"r-1", `{"number":1}`, "r-2", `{"number":2}`}, 2) {
-		message := channels.ChannelMessage{
+		message := channelapi.ChannelMessage{
 			Tool:    "desk_ticket",
 			Content: fmt.Appendf(nil, `{"text":"no toner","request_id":%q}`, call[0]),
 			Headers: map[string]string{"X-Keep": "key-0123456789abcdef"},
 		}
-		sent, err := client.Call(t.Context(), n.API, channels.SendMessage, wire.NameAndBody[channels.ChannelMessage]{Name: "keep.agents", Body: message})
+		sent, err := client.Call(t.Context(), n.API, channelapi.SendMessage, wire.NameAndBody[channelapi.ChannelMessage]{Name: "keep.agents", Body: message})
 		if err != nil || sent.Tool == nil || sent.Tool.Text != call[1] {
 			t.Errorf("the call %s returned %s, %v, want %s", call[0], sent.Response, err, call[1])
 		}
@@ -83,15 +83,15 @@ func checkRehearsal(t *testing.T, n *nodetest.Node, release string) {
 	t.Helper()
 	files := readTree(t, release, "testdata", "desk")
 	files["desk.ts"] = bytes.Replace(files["desk.ts"], []byte("* 5"), []byte("* (order.quantity > 10 ? 4 : 5)"), 1)
-	request := rehearsals.Request{Packages: []client.Package{client.NewPackage("desk", files)}}
-	r, err := client.Call(t.Context(), n.API, rehearsals.StartRehearsal, wire.Body[rehearsals.Request]{Body: request})
+	request := rehearsalapi.Request{Packages: []client.Package{client.NewPackage("desk", files)}}
+	r, err := client.Call(t.Context(), n.API, rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: request})
 	must(t, err)
-	id := rehearsals.IDInput{ID: r.ID}
+	id := rehearsalapi.IDInput{ID: r.ID}
 	testkit.Eventually(t, "the rehearsal has finished", func() bool {
-		r, err = client.Call(t.Context(), n.API, rehearsals.ShowRehearsal, id)
-		return err == nil && r.State == rehearsals.Finished
+		r, err = client.Call(t.Context(), n.API, rehearsalapi.ShowRehearsal, id)
+		return err == nil && r.State == rehearsalapi.Finished
 	})
-	if r.Counts != (rehearsals.Counts{Equal: 2, Different: 1}) || len(r.Differences) != 1 {
+	if r.Counts != (rehearsalapi.Counts{Equal: 2, Different: 1}) || len(r.Differences) != 1 {
 		t.Fatalf("the rehearsal is %+v, want two equal samples and a different one", r)
 	}
 	if example := r.Differences[0].Example; string(example.Before) != "150" || string(example.After) != "120" {

@@ -7,8 +7,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
-	definitionwire "signalbox.internal/node/wire/definitions"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // awaitGeneratedCode waits until integrations run other code than their stored one, or expects that they do not.
@@ -30,15 +30,15 @@ func checkEffectiveCode(t *testing.T, n *nodetest.Node, v variant) {
 	t.Helper()
 	awaitGeneratedCode(t, n, !v.redeployed, "accounts", "adt", "catalog", "ledger", "prices", "sensors", "sites", "stock", "zones")
 	awaitGeneratedCode(t, n, false, editedIntegration)
-	if item := awaitTodo(t, n, todo.KindSetting, editedIntegration+".run"); item.Reason != todo.SettingEditedCode {
+	if item := awaitTodo(t, n, todoapi.KindSetting, editedIntegration+".run"); item.Reason != todoapi.SettingEditedCode {
 		t.Errorf("the item of the edited integration is %+v", item)
 	}
 	if v.redeployed {
 		return
 	}
-	if item := awaitTodo(t, n, todo.KindSetting, "stock.run"); item.Reason != todo.SettingEmptyRetains {
+	if item := awaitTodo(t, n, todoapi.KindSetting, "stock.run"); item.Reason != todoapi.SettingEmptyRetains {
 		t.Errorf("the item of the upsert is %+v", item)
 	}
-	_, err := client.Call(t.Context(), n.API, definitionwire.ReviewSetting, definitionwire.ReviewSettingInput{Kind: "service", Name: "stock.run"})
+	_, err := client.Call(t.Context(), n.API, definitionapi.ReviewSetting, definitionapi.ReviewSettingInput{Kind: "service", Name: "stock.run"})
 	must(t, err)
 }

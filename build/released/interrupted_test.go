@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // interruptedFolder is a release's fixture of a node that was killed during the runs of two jobs. It also has
@@ -116,5 +116,5 @@ func checkIntegrationJob(t *testing.T, n *nodetest.Node, p *partner, v variant) 
 func checkServiceJob(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	awaitJobRun(t, n, "nightly", "unknown")
-	awaitTodo(t, n, todo.KindJobRun, "nightly")
+	awaitTodo(t, n, todoapi.KindJobRun, "nightly")
 }

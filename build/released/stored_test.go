@@ -21,7 +21,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -246,7 +246,7 @@ func checkDefinitions(t *testing.T, n *nodetest.Node, release string) {
 		return errors.Join(differences...)
 	})
 	if expected[anyAudience] != nil {
-		awaitTodo(t, n, todo.KindSetting, "keep-jwt")
+		awaitTodo(t, n, todoapi.KindSetting, "keep-jwt")
 	}
 }
 

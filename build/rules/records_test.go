@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	recordPackage = "node/internal/platform/record"
+	recordPackage = "node/internal/platform/smallstate"
 	recordAdvice  = ": declare the record in " + recordPackage + "/table.go and use that variable"
 )
 

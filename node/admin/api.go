@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/status"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -37,7 +37,7 @@ func New(cfg Config) (*API, error) {
 	if a.counters, err = newCounters(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("admin: register counters: %w", err)
 	}
-	a.routes = append(slices.Clone(cfg.Routes), endpoint.Handle(status.OpenAPI, a.serveDocument))
+	a.routes = append(slices.Clone(cfg.Routes), endpoint.Handle(statusapi.OpenAPI, a.serveDocument))
 	a.openapi = sync.OnceValues(func() ([]byte, error) { return document(a.routes) })
 	a.router = chi.NewRouter()
 	a.router.NotFound(a.notFound)

@@ -13,8 +13,8 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/changeset/revisionadmin"
-	"signalbox.internal/node/internal/ops/deployment"
-	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
+	"signalbox.internal/node/internal/ops/deployplan"
+	"signalbox.internal/node/internal/ops/deployplan/serviceadmin"
 	"signalbox.internal/node/internal/ops/keyrotation"
 	"signalbox.internal/node/internal/ops/keyrotation/keyadmin"
 	"signalbox.internal/node/internal/ops/project/projectadmin"
@@ -94,7 +94,7 @@ func changeWriter(cfg parts) *changeset.Writer {
 		Adoption: &adoption.Manager{Store: cfg.Store, Cursors: cfg.Credentials, Running: cfg.Env.Running},
 		Changed:  cfg.Changed,
 		Problems: cfg.box.problemList,
-		Code: deployment.Planner{
+		Code: deployplan.Planner{
 			Deployer:          cfg.box,
 			Services:          cfg.box.registry,
 			CheckUse:          func(*odb.Snapshot, service.Use) string { return "" },

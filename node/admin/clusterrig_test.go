@@ -17,12 +17,12 @@ import (
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
 	"signalbox.internal/node/internal/ops/setup/hostadmin"
-	"signalbox.internal/node/internal/storage/placement/databaseadmin"
+	"signalbox.internal/node/internal/storage/placement/placementadmin"
 	"signalbox.internal/node/internal/telemetry/audit/auditadmin"
 	"signalbox.internal/node/internal/telemetry/diagnostics/supportadmin"
-	"signalbox.internal/node/internal/telemetry/history/figuresadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
-	"signalbox.internal/node/wire/pause"
+	"signalbox.internal/node/internal/telemetry/timeseries/timeseriesadmin"
+	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/odb"
 )
 
@@ -30,7 +30,7 @@ func clusterRoutes(cfg parts) []endpoint.Route {
 	status := statusHandlers(cfg)
 	return slices.Concat(
 		logadmin.Handlers{Logs: cfg.box}.Routes(),
-		figuresadmin.Handlers{Figures: cfg.box.figuresRange}.Routes(),
+		timeseriesadmin.Handlers{Figures: cfg.box.figuresRange}.Routes(),
 		flowadmin.Handlers{Flow: emptyFlow}.Routes(),
 		hostadmin.Handlers{}.Routes(),
 		auditadmin.Handlers{}.Routes(),
@@ -39,7 +39,7 @@ func clusterRoutes(cfg parts) []endpoint.Route {
 			Node:    cfg.Upgrades,
 			Cluster: cfg.ClusterUpgrades,
 		}.Routes(),
-		databaseadmin.Handlers{
+		placementadmin.Handlers{
 			ClusterName: "test",
 			ODB:         cfg.box,
 			Cluster:     cfg.box,
@@ -80,7 +80,7 @@ func emptyFlow(context.Context) api.Flow {
 }
 
 // noStoredMessages is an ODB without encrypted messages.
-type noStoredMessages struct{ databaseadmin.Messages }
+type noStoredMessages struct{ placementadmin.Messages }
 
 func (noStoredMessages) Check(context.Context, *odb.CheckReport) {}
 
@@ -120,8 +120,8 @@ func (notPaused) Review(context.Context) api.ClusterPause { return api.ClusterPa
 
 func (notPaused) Resume(context.Context, api.ResumeCluster) error { return nil }
 
-func (notPaused) Decide(context.Context, pause.RestoreDecision) (pause.RestoreDecided, error) {
-	return pause.RestoreDecided{}, nil
+func (notPaused) Decide(context.Context, pauseapi.RestoreDecision) (pauseapi.RestoreDecided, error) {
+	return pauseapi.RestoreDecided{}, nil
 }
 
 func statusHandlers(cfg parts) statusadmin.Handlers {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,6 +26,6 @@ func TestSampleRequiresTheRoleForContent(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	create(t, r.as(t, odb.Admin), "monitoring", "main", `{"messages":{"read_role":"admin"}}`)
-	in := integrations.PreviewRequest{Sample: &integrations.Sample{Message: "any"}}
+	in := integrationapi.PreviewRequest{Sample: &integrationapi.Sample{Message: "any"}}
 	problemOf(t, r.as(t, odb.Developer).EditIntegration(t.Context(), "preview", in, new(any)), http.StatusForbidden)
 }

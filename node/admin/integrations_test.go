@@ -9,25 +9,25 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/integration/integrationadmin"
 	"signalbox.internal/node/internal/runtime/ledger"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
 // noRuns is the ledger of integrations that have never run.
 type noRuns struct{ integrationadmin.Ledger }
 
-func (noRuns) Activities(context.Context) (map[string]integrations.Activity, error) {
-	return map[string]integrations.Activity{}, nil
+func (noRuns) Activities(context.Context) (map[string]integrationapi.Activity, error) {
+	return map[string]integrationapi.Activity{}, nil
 }
 
 func (noRuns) Unresolved(context.Context) map[string]int64 { return nil }
 
-func (noRuns) Unfinished(context.Context, string) ([]integrations.UnfinishedRun, error) {
+func (noRuns) Unfinished(context.Context, string) ([]integrationapi.UnfinishedRun, error) {
 	return nil, nil
 }
 
-func (noRuns) Rejected(context.Context, ledger.RejectedQuery) (integrations.RejectedRecords, error) {
-	return integrations.RejectedRecords{Items: []integrations.RejectedRecord{}}, nil
+func (noRuns) Rejected(context.Context, ledger.RejectedQuery) (integrationapi.RejectedRecords, error) {
+	return integrationapi.RejectedRecords{Items: []integrationapi.RejectedRecord{}}, nil
 }
 
 func (noRuns) Input(_ context.Context, _, id string, _ content.Permission) (ledger.Input, error) {
@@ -39,11 +39,11 @@ func (noRuns) Forget(context.Context, string, int64) error { return nil }
 func inventoryCalls(t *testing.T, c *client.Client) {
 	t.Helper()
 	ctx := t.Context()
-	must2(0, c.StarterCode(ctx, integrations.CodeRequest{Name: "orders", Language: "python", Target: "file"}, new(any)))(t)
+	must2(0, c.StarterCode(ctx, integrationapi.CodeRequest{Name: "orders", Language: "python", Target: "file"}, new(any)))(t)
 	must2(0, c.Integrations(ctx, new(any)))(t)
 	err := c.Integration(ctx, "none", new(any))
 	problemOf(t, err, http.StatusNotFound)
-	err = c.DeleteIntegration(ctx, "none", integrations.DeleteRequest{}, new(any))
+	err = c.DeleteIntegration(ctx, "none", integrationapi.DeleteRequest{}, new(any))
 	problemOf(t, err, http.StatusNotFound)
 	for _, act := range []func(context.Context, string) error{c.PauseIntegration, c.ResumeIntegration, c.RunIntegration} {
 		problemOf(t, act(ctx, "none"), http.StatusNotFound)

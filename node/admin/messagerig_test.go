@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -29,7 +29,7 @@ func (messages) Groups(context.Context, client.FailureGroupQuery) (client.Failur
 }
 
 // trials succeeds without running any code.
-type trials struct{ *trial.Runner }
+type trials struct{ *rehearse.Runner }
 
 func (trials) Run(context.Context, deploy.Source, string, bool, content.Permission) (client.Trial, error) {
 	return client.Trial{Outcome: "done"}, nil

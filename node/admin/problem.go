@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
@@ -28,7 +28,7 @@ func problemOf(err error) *api.Problem {
 	if builds := deploy.BuildErrors(err); len(builds) > 0 {
 		p := endpoint.Reject(http.StatusUnprocessableEntity, api.CodeBuild, "the code does not compile; nothing was changed")
 		for _, b := range builds {
-			p.Messages = append(p.Messages, deployment.MessagesOf(b.Package, b.Messages)...)
+			p.Messages = append(p.Messages, deployplan.MessagesOf(b.Package, b.Messages)...)
 		}
 		return p
 	}

@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -84,7 +84,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	must2(c.Verify(ctx, api.VerifyRequest{Revision: 2}))(t)
 	must2(0, c.AcceptRevision(ctx, api.AcceptRequest{}))(t)
 	must2(c.Drift(ctx))(t)
-	must2(client.Call(ctx, c, promotions.DiscardDrift, wire.Body[promotions.DiscardRequest]{Body: promotions.DiscardRequest{TargetID: "package/p", DryRun: true}}))(t)
+	must2(client.Call(ctx, c, promotionapi.DiscardDrift, wire.Body[promotionapi.DiscardRequest]{Body: promotionapi.DiscardRequest{TargetID: "package/p", DryRun: true}}))(t)
 	inventoryCalls(t, c)
 	must2(c.History(ctx, client.HistoryQuery{}))(t)
 	must2(c.Diff(ctx, 0, 0))(t)

@@ -5,10 +5,10 @@ import (
 	"signalbox.internal/node/internal/ops/backup/backupadmin"
 	"signalbox.internal/node/internal/ops/clusterview/nodeadmin"
 	"signalbox.internal/node/internal/ops/clusterview/statusadmin"
-	"signalbox.internal/node/internal/ops/deployment/serviceadmin"
+	"signalbox.internal/node/internal/ops/deployplan/serviceadmin"
 	"signalbox.internal/node/internal/ops/joining/joinadmin"
 	"signalbox.internal/node/internal/ops/rolling/restartadmin"
-	"signalbox.internal/node/internal/storage/placement/databaseadmin"
+	"signalbox.internal/node/internal/storage/placement/placementadmin"
 	"signalbox.internal/node/internal/telemetry/diagnostics/supportadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
@@ -24,9 +24,9 @@ type BoxInterfaces interface {
 	statusadmin.Cluster
 	nodeadmin.Nodes
 	nodeadmin.Balancer
-	databaseadmin.ODB
-	databaseadmin.Cluster
-	databaseadmin.Replicas
+	placementadmin.ODB
+	placementadmin.Cluster
+	placementadmin.Replicas
 	supportadmin.Diagnosis
 	supportadmin.Cluster
 	messageadmin.Cluster

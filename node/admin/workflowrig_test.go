@@ -8,8 +8,8 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +18,7 @@ type noWorkflows struct{ workflowadmin.Runner }
 
 func (noWorkflows) Workflows(context.Context) ([]api.Workflow, error) { return nil, nil }
 
-func (noWorkflows) List(context.Context, workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
+func (noWorkflows) List(context.Context, workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
 	return api.List[api.WorkflowRun]{Items: []api.WorkflowRun{}}, nil
 }
 
@@ -33,7 +33,7 @@ func (noWorkflows) Act(_ context.Context, action, _ string, _ api.WorkflowAction
 // noOutcomes is a ledger without records.
 type noOutcomes struct{ outcomeadmin.Ledger }
 
-func (noOutcomes) List(context.Context, outcomeswire.ListOnceInput, content.Permission) (api.List[api.OnceRecord], error) {
+func (noOutcomes) List(context.Context, outcomeapi.ListOnceInput, content.Permission) (api.List[api.OnceRecord], error) {
 	return api.List[api.OnceRecord]{Items: []api.OnceRecord{}}, nil
 }
 

@@ -14,8 +14,8 @@ import (
 	"signalbox.internal/node/internal/runtime/invocationadmin"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomeadmin"
+	"signalbox.internal/node/internal/runtime/rehearse/trialadmin"
 	"signalbox.internal/node/internal/runtime/state/stateadmin"
-	"signalbox.internal/node/internal/runtime/trial/trialadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
@@ -67,7 +67,7 @@ func workRoutes(cfg parts) []endpoint.Route {
 		integrationHandlers(cfg, jobs).Routes(),
 		workflows.Routes(),
 		outcomeadmin.Handlers{
-			Ledger:    noOutcomes{},
+			Store:     noOutcomes{},
 			Messages:  messages{},
 			Workflows: workflows,
 		}.Routes(),
@@ -107,7 +107,7 @@ func integrationHandlers(cfg parts, jobs *jobadmin.Handlers) integrationadmin.Ha
 		Changes:   changes,
 		Inventory: new(inventory.Cache),
 		Jobs:      jobs,
-		Ledger:    noRuns{},
+		Store:     noRuns{},
 		Messages:  messages{},
 		Trials:    trials{},
 		Controls: pause.Store{

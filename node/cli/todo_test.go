@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/sqldb"
@@ -285,16 +285,18 @@ func TestTodoRolesAndJoinRequests(t *testing.T) {
 	kittest.WantNoText(t, d.signalbox("todo", "-o", "json"), "EUR")
 	kittest.WantNoText(t, d.signalbox("audit", "-o", "json"), "listTodo")
 	kittest.WantText(t, d.signalbox("todo", "--content"), "order-4711: Approve 1,250 EUR?", ", due ")
-	testkit.Eventually(t, "the audit entry", func() bool { return strings.Contains(d.signalbox("audit", "-o", "json"), todo.ListTodoWithContent.ID) })
+	testkit.Eventually(t, "the audit entry", func() bool {
+		return strings.Contains(d.signalbox("audit", "-o", "json"), todoapi.ListTodoWithContent.ID)
+	})
 	d.Apply("{kind: monitoring, name: monitoring, spec: {messages: {read_role: operator}}}")
 	for role, wantRuns := range map[odb.Role]int{odb.Viewer: 0, odb.Support: 1} {
 		token := kittest.Must(d.API.CreateToken(t.Context(), client.CreateToken{Account: "admin", Role: role, NoExpiry: true}))(t)
 		caller := nodetest.NewClient(t, d.Control, d.CA, token.Secret)
-		list := kittest.Must(client.Call(t.Context(), caller, todo.ListTodo, wire.None{}))(t)
+		list := kittest.Must(client.Call(t.Context(), caller, todoapi.ListTodo, wire.None{}))(t)
 		if len(list.Items) != 1 || len(list.Items[0].Runs) != wantRuns {
 			t.Errorf("%s got %+v, want only the approval, with %d runs", role, list.Items, wantRuns)
 		}
-		_, err := client.Call(t.Context(), caller, todo.ListTodoWithContent, wire.None{})
+		_, err := client.Call(t.Context(), caller, todoapi.ListTodoWithContent, wire.None{})
 		kittest.WantProblem(t, err, http.StatusForbidden, "")
 	}
 

@@ -21,7 +21,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // todoCode has one service or workflow for each way to need a person. BUG is replaced by a statement.
@@ -147,7 +147,7 @@ func (d *todoDesk) await(want ...string) {
 	d.t.Helper()
 	slices.Sort(want)
 	testkit.Succeeds(d.t, func() error {
-		list, err := client.Call(d.t.Context(), d.API, todo.ListTodo, wire.None{})
+		list, err := client.Call(d.t.Context(), d.API, todoapi.ListTodo, wire.None{})
 		var got []string
 		for _, item := range list.Items {
 			got = append(got, fmt.Sprintf("%s %s %s %d", item.Kind, item.Action, item.Subject, item.Count))

@@ -16,7 +16,7 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const (
@@ -112,7 +112,7 @@ func runBuiltOn(t *testing.T, binary, path, text, definitions string) (took time
 	took, peak = streamFileIn(t, binary, dir, path, func(api *client.Client) {
 		_, err := api.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "connections.yaml", Text: definitions}}})
 		if err == nil {
-			err = api.EditIntegration(t.Context(), "save", integrations.SaveRequest{Model: builderModel(t, text)}, new(integrations.Saved))
+			err = api.EditIntegration(t.Context(), "save", integrationapi.SaveRequest{Model: builderModel(t, text)}, new(integrationapi.Saved))
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -238,11 +238,11 @@ func TestBuilderPreview(t *testing.T) {
 	builderScale(t)
 	p := nodetest.Up(t, kittest.Binary(t), t.TempDir())
 	defer p.Kill()
-	in := integrations.PreviewRequest{Model: builderModel(t, builderCSV+builderTable), Sample: &integrations.Sample{Content: unsortedRows(100)}}
+	in := integrationapi.PreviewRequest{Model: builderModel(t, builderCSV+builderTable), Sample: &integrationapi.Sample{Content: unsortedRows(100)}}
 	var times []time.Duration
 	for i := range 7 {
 		in.Model.Targets[0].Fields[0].MaxLength = 20 + i
-		var out integrations.Preview
+		var out integrationapi.Preview
 		start := time.Now()
 		if err := p.API.EditIntegration(t.Context(), "preview", in, &out); err != nil || out.Data == nil || out.Data.Counts.Written != 100 {
 			t.Fatalf("got %+v, %q, %v; want 100 records", out.Data, out.Error, err)

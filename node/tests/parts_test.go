@@ -47,11 +47,11 @@ import (
 	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/node/internal/telemetry/accesslog"
 	"signalbox.internal/node/internal/telemetry/audit"
-	"signalbox.internal/node/internal/telemetry/history"
 	"signalbox.internal/node/internal/telemetry/logstore"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/telemetry/otlp"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/telemetry/timeseries"
 	"signalbox.internal/node/internal/traffic/acme"
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/internal/traffic/consumer"
@@ -71,11 +71,11 @@ var (
 	_ = []interface{ Run(context.Context) error }{
 		(*access.Manager)(nil), (*alerts.Manager)(nil), (*audit.Writer)(nil), (*certificates.Manager)(nil), (*channel.Manager)(nil), (*cluster.Renewal)(nil),
 		(*consumer.Manager)(nil), (*datadir.Folder)(nil), (*deadletter.Store)(nil), (*demo.Demo)(nil), (*deploy.Watcher)(nil),
-		(*floating.Floating)(nil), (*flowmap.Counter)(nil), (*health.Monitor)(nil), (*history.Archive)(nil), (*jobs.Schedule)(nil),
+		(*floating.Floating)(nil), (*flowmap.Counter)(nil), (*health.Monitor)(nil), (*timeseries.Archive)(nil), (*jobs.Schedule)(nil),
 		joining.Announcer{},
 		(*adoption.Manager)(nil),
 		(*oauth.Manager)(nil),
-		(*outcomes.Ledger)(nil), (*secrets.Manager)(nil), (*ledger.Ledger)(nil),
+		(*outcomes.Store)(nil), (*secrets.Manager)(nil), (*ledger.Ledger)(nil),
 		(*keysync.Gossip)(nil), (*keysync.Replacement)(nil), (*keysync.Secrets)(nil), (*kv.Store)(nil),
 		(*lastgood.Cache)(nil), (*link.Link)(nil), (*odbtime.Follower)(nil), (*logstore.Store)(nil), (*member.Roster)(nil), (*mesh.Mesh)(nil),
 		(*messagelog.Log)(nil), (*otlp.Exporter)(nil), (*outgoing.Manager)(nil), (*quickjs.Engine)(nil), (*raftgroup.Group)(nil), (*rejoin.Manager)(nil),
@@ -85,7 +85,7 @@ var (
 		(*stats.Recorder)(nil), (*topics.Manager)(nil), (*workflow.Runner)(nil),
 	}
 	_ = []reconcile.Manager{
-		(*outcomes.Ledger)(nil), (*ledger.Ledger)(nil),
+		(*outcomes.Store)(nil), (*ledger.Ledger)(nil),
 		(*accesslog.Log)(nil), (*certificates.Manager)(nil), (*channel.Manager)(nil), (*consumer.Manager)(nil), (*deadletter.Store)(nil),
 		(*deploy.Manager)(nil), (*jobs.Schedule)(nil), (*kv.Store)(nil), (*limits.Manager)(nil), (*logstore.Store)(nil),
 		(*messagelog.Log)(nil), (*oauth.Manager)(nil), (*otlp.Exporter)(nil), (*outgoing.Manager)(nil), (*security.Manager)(nil),
@@ -126,7 +126,7 @@ var (
 	}
 	_ = []prometheus.Collector{
 		(*accesslog.Log)(nil), (*alerts.Manager)(nil), (*certificates.Manager)(nil), (*channel.Manager)(nil), (*consumer.Manager)(nil),
-		(*deadletter.Store)(nil), (*health.Monitor)(nil), (*history.Archive)(nil), (*jobs.Schedule)(nil), (*kv.Store)(nil),
+		(*deadletter.Store)(nil), (*health.Monitor)(nil), (*timeseries.Archive)(nil), (*jobs.Schedule)(nil), (*kv.Store)(nil),
 		(*logstore.Store)(nil), (*messagelog.Log)(nil), (*oauth.Manager)(nil), (*otlp.Exporter)(nil), (*python.Engine)(nil),
 		(*state.State)(nil), stats.Refusals(nil), (*ledger.Ledger)(nil),
 		stats.Spool{},

@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 // sampledCode is a service that responds with its input and a version, so that each sample differs in a rehearsal.
@@ -28,16 +28,16 @@ export const echo = service({ name: "sampled.echo", handle: (ctx, input) => {
 } });`
 
 // awaitSamples rehearses a new version of sampledCode until the result has the wanted counts and text.
-func awaitSamples(t *testing.T, n *nodetest.Node, want rehearsals.Counts, text string) {
+func awaitSamples(t *testing.T, n *nodetest.Node, want rehearsalapi.Counts, text string) {
 	t.Helper()
 	proposed := client.NewPackage("sampled", map[string][]byte{"main.ts": fmt.Appendf(nil, sampledCode, 9)})
 	nodetest.Eventually(t, func() error {
-		r, err := client.Call(t.Context(), n.API, rehearsals.StartRehearsal, wire.Body[rehearsals.Request]{Body: rehearsals.Request{Packages: []client.Package{proposed}}})
+		r, err := client.Call(t.Context(), n.API, rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: rehearsalapi.Request{Packages: []client.Package{proposed}}})
 		testkit.Eventually(t, "the rehearsal finishes", func() bool {
 			if err == nil {
-				r, err = client.Call(t.Context(), n.API, rehearsals.ShowRehearsal, rehearsals.IDInput{ID: r.ID})
+				r, err = client.Call(t.Context(), n.API, rehearsalapi.ShowRehearsal, rehearsalapi.IDInput{ID: r.ID})
 			}
-			return r.State != rehearsals.Running
+			return r.State != rehearsalapi.Running
 		})
 		kittest.Check(t, err)
 		if got := kittest.JSON(t, r); r.Counts != want || !strings.Contains(got, text) {
@@ -58,11 +58,11 @@ func TestSamplesOverTime(t *testing.T) {
 	post := func(body string) { n.Do(http.MethodPost, "/orders", body) }
 	define("orders", "samples: 3")
 	post(`"evicted"`)
-	awaitSamples(t, n, rehearsals.Counts{Different: 1}, "evicted")
+	awaitSamples(t, n, rehearsalapi.Counts{Different: 1}, "evicted")
 	for _, body := range []string{`{"iban":"hush-1"}`, `"hush-2"`, `"fail"`, `"hush-3"`} {
 		post(body)
 	}
-	awaitSamples(t, n, rehearsals.Counts{Different: 3}, "hush-")
+	awaitSamples(t, n, rehearsalapi.Counts{Different: 3}, "hush-")
 
 	// Neither a resend nor a rehearsal adds a sample, which would evict the one with the IBAN.
 	n.Deploy("sampled", fmt.Sprintf(sampledCode, 2))
@@ -76,21 +76,21 @@ func TestSamplesOverTime(t *testing.T) {
 	kittest.Must(n.API.RotateKeys(ctx, client.RotateKeys{}))(t)
 	kittest.Check(t, n.Stop())
 	n = nodetest.Start(t, nodetest.Options{Dir: dir})
-	awaitSamples(t, n, rehearsals.Counts{Different: 3}, `"renamed"`)
+	awaitSamples(t, n, rehearsalapi.Counts{Different: 3}, `"renamed"`)
 	wantSamplesHidden(t, n, dir)
 
 	define("renamed", "samples: 3, redact: [iban]")
-	awaitSamples(t, n, rehearsals.Counts{Different: 2, NotRehearsed: 1}, rehearsals.ReasonRedacted)
+	awaitSamples(t, n, rehearsalapi.Counts{Different: 2, NotRehearsed: 1}, rehearsalapi.ReasonRedacted)
 
 	renamed := kittest.Must(n.API.Definition(ctx, "channel", "renamed"))(t)
 	kittest.Must(n.API.DeleteDefinition(ctx, renamed, ""))(t)
 	define("renamed", "samples: 4")
-	awaitSamples(t, n, rehearsals.Counts{}, rehearsals.ReasonNoSamples)
+	awaitSamples(t, n, rehearsalapi.Counts{}, rehearsalapi.ReasonNoSamples)
 
 	post(`"hush-4"`)
-	awaitSamples(t, n, rehearsals.Counts{Different: 1}, "hush-4")
+	awaitSamples(t, n, rehearsalapi.Counts{Different: 1}, "hush-4")
 	n.Apply("{kind: monitoring, name: main, spec: {messages: {content: none}}}")
-	awaitSamples(t, n, rehearsals.Counts{}, rehearsals.ReasonNoContent)
+	awaitSamples(t, n, rehearsalapi.Counts{}, rehearsalapi.ReasonNoContent)
 	kittest.Check(t, n.Stop())
 	if files := testkit.Glob(t, dir, "data/messages/samples/*"); len(files) > 0 {
 		t.Errorf("samples remain in %q", files)
@@ -138,10 +138,10 @@ func TestSamplesOfTransports(t *testing.T) {
 		kittest.Must(io.WriteString(conn, `"by-`+name+"\"\n"))(t)
 	}
 	for _, name := range []string{"async", "socket", "topic", "direct", "queued"} {
-		awaitSamples(t, n, rehearsals.Counts{Different: 5}, "by-"+name)
+		awaitSamples(t, n, rehearsalapi.Counts{Different: 5}, "by-"+name)
 	}
 
 	topic := kittest.Must(n.API.Definition(t.Context(), "channel", "topic"))(t)
 	kittest.Must(n.API.PurgeSubscription(t.Context(), topic.ID))(t)
-	awaitSamples(t, n, rehearsals.Counts{Different: 4}, rehearsals.ReasonNoSamples)
+	awaitSamples(t, n, rehearsalapi.Counts{Different: 4}, rehearsalapi.ReasonNoSamples)
 }

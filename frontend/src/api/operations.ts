@@ -167,7 +167,7 @@ import type {
   RegisterQuery,
   RegisterValues,
   Rehearsal,
-  RehearsalsRequest,
+  RehearsalRequest,
   RenameDefinition,
   RenewSignIn,
   Renewal,
@@ -1678,7 +1678,7 @@ export const startOIDC = /* @__PURE__ */ operation<{
 
 /** Start to run the retained samples through the current and the proposed code and configuration, without effects. It also requires the role that can read message content. */
 export const startRehearsal = /* @__PURE__ */ operation<{
-  body: RehearsalsRequest
+  body: RehearsalRequest
 }, Rehearsal>('POST', '/rehearsals')
 
 /** Generate a package whose service passes its input to a table, an API or a file. Nothing is deployed. */

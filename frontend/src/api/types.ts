@@ -6560,6 +6560,36 @@ export interface IntegrationDecidedKeys {
   inputs?: number;
 }
 
+/** Renewal is the state of an automatic certificate. */
+export interface Renewal {
+  /** of the certificate definition */
+  name: string;
+  /** as defined; the current certificate can have others */
+  hosts: string[];
+  directory: string;
+  /** pending, ordering, active, failed, paused or disabled */
+  state: string;
+  /** while ordering: connecting, validating or issuing */
+  step?: string;
+  /** the node that is ordering */
+  node?: string;
+  /** URL of the CA's terms of service */
+  terms?: string;
+  /** the current one; absent until the first is issued */
+  certificate?: CertificateSummary;
+  /** when the next renewal starts */
+  renew_at?: string;
+  /** why the last order failed, or why one that is due cannot start */
+  problem?: Notice;
+  failing_since?: string;
+  /** since the last success or change of the settings */
+  attempts?: number;
+  /** when the next attempt starts */
+  retry_at?: string;
+  /** the CA has asked for a pause, so no attempt can be requested */
+  throttled?: boolean;
+}
+
 /** PositionReset says why a SQL channel has stopped: its table has new rows behind the saved position. */
 export interface PositionReset {
   /** pass it to the decision, which then fails if another operator was first */
@@ -6844,7 +6874,7 @@ export interface DiscardRequest {
 }
 
 /** Request has the change to rehearse. Exactly one of Merge, Integration and Packages is set. */
-export interface RehearsalsRequest {
+export interface RehearsalRequest {
   /** a promotion, as for POST /merge/plan */
   merge?: MergeRequest;
   /** an integration, as for saving it */
@@ -6943,36 +6973,6 @@ export interface Omission {
   text: string;
   /** number of samples; 0 if the source has none */
   count: number;
-}
-
-/** Renewal is the state of an automatic certificate. */
-export interface Renewal {
-  /** of the certificate definition */
-  name: string;
-  /** as defined; the current certificate can have others */
-  hosts: string[];
-  directory: string;
-  /** pending, ordering, active, failed, paused or disabled */
-  state: string;
-  /** while ordering: connecting, validating or issuing */
-  step?: string;
-  /** the node that is ordering */
-  node?: string;
-  /** URL of the CA's terms of service */
-  terms?: string;
-  /** the current one; absent until the first is issued */
-  certificate?: CertificateSummary;
-  /** when the next renewal starts */
-  renew_at?: string;
-  /** why the last order failed, or why one that is due cannot start */
-  problem?: Notice;
-  failing_since?: string;
-  /** since the last success or change of the settings */
-  attempts?: number;
-  /** when the next attempt starts */
-  retry_at?: string;
-  /** the CA has asked for a pause, so no attempt can be requested */
-  throttled?: boolean;
 }
 
 /** TodoList is what waits for a person in one cluster. */

@@ -32,7 +32,7 @@ export const clusterTopics = {
   drift: 'operations/drift',
   export: 'operations/desktop#change-the-configuration',
   flow: 'operations/flow-map',
-  guide: 'guides/mapper',
+  guide: 'guides/builder',
   history: 'operations/desktop#change-the-configuration',
   integrations: 'operations/integrations',
   jobs: 'guides/scheduler',

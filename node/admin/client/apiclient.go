@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/generators"
+	"signalbox.internal/node/wire/generatorapi"
 )
 
 // GenerateClientRequest is an alias for [api.GenerateClientRequest].
@@ -22,5 +22,5 @@ type GeneratedField = api.ClientField
 
 // GenerateClient converts an OpenAPI document to TypeScript. It changes nothing in the cluster.
 func (c *Client) GenerateClient(ctx context.Context, in GenerateClientRequest) (GeneratedClient, error) {
-	return Call(ctx, c, generators.GenerateClient, wire.Body[GenerateClientRequest]{Body: in})
+	return Call(ctx, c, generatorapi.GenerateClient, wire.Body[GenerateClientRequest]{Body: in})
 }

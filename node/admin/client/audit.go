@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/auditlog"
+	"signalbox.internal/node/wire/auditapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,7 +29,7 @@ func NewChainedRevision(r odb.Revision) ChainedRevision { return api.NewChainedR
 
 // Audit returns entries of the audit log, newest first.
 func (c *Client) Audit(ctx context.Context, q AuditQuery) (List[odb.AuditEntry], error) {
-	return Call(ctx, c, auditlog.ListAudit, auditlog.ListAuditInput{
+	return Call(ctx, c, auditapi.ListAudit, auditapi.ListAuditInput{
 		Actor:   q.Actor,
 		Action:  q.Action,
 		Subject: q.Subject,
@@ -43,10 +43,10 @@ func (c *Client) Audit(ctx context.Context, q AuditQuery) (List[odb.AuditEntry],
 
 // AuditChain returns the entries above a number, oldest first, at most limit of them.
 func (c *Client) AuditChain(ctx context.Context, after int64, limit int) (AuditPage, error) {
-	return Call(ctx, c, auditlog.AuditChain, auditlog.ChainInput{After: after, Limit: wire.Limit(limit)})
+	return Call(ctx, c, auditapi.AuditChain, auditapi.ChainInput{After: after, Limit: wire.Limit(limit)})
 }
 
 // AuditRevisions returns the revisions above one, oldest first, at most limit of them.
 func (c *Client) AuditRevisions(ctx context.Context, after int64, limit int) (RevisionPage, error) {
-	return Call(ctx, c, auditlog.AuditRevisions, auditlog.ChainInput{After: after, Limit: wire.Limit(limit)})
+	return Call(ctx, c, auditapi.AuditRevisions, auditapi.ChainInput{After: after, Limit: wire.Limit(limit)})
 }

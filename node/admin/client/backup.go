@@ -11,7 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/backups"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
@@ -48,7 +48,7 @@ const (
 // Backup writes a backup of the whole cluster, encrypted to the passphrase, to w.
 // Unless it returns no error, what was written is no backup.
 func (c *Client) Backup(ctx context.Context, passphrase string, w io.Writer) (Backup, error) {
-	req, err := requestFor(backups.Backup, wire.Body[BackupRequest]{Body: BackupRequest{Passphrase: passphrase}})
+	req, err := requestFor(backupapi.Backup, wire.Body[BackupRequest]{Body: BackupRequest{Passphrase: passphrase}})
 	if err != nil {
 		return Backup{}, err
 	}
@@ -103,5 +103,5 @@ func readBackup(trailer http.Header) (Backup, error) {
 // InspectBackup reads a backup to its end on a node and tells what is in it. What
 // is none, is damaged, or is not opened by the passphrase is invalid. Role admin.
 func (c *Client) InspectBackup(ctx context.Context, passphrase string, file io.Reader) (InspectedBackup, error) {
-	return Call(ctx, c, backups.InspectBackup, backups.InspectBackupInput{Passphrase: url.PathEscape(passphrase), Body: file})
+	return Call(ctx, c, backupapi.InspectBackup, backupapi.InspectBackupInput{Passphrase: url.PathEscape(passphrase), Body: file})
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/devices"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 // These constants are documented in package [api].
@@ -31,10 +31,10 @@ type GeneratedCertificate = api.ClientCertificate
 
 // Browse lists the children of a node of an OPC UA server. A server that fails is a result, not an error.
 func (c *Client) Browse(ctx context.Context, connection string, in BrowseRequest) (BrowseResult, error) {
-	return Call(ctx, c, devices.BrowseConnection, wire.NameAndBody[BrowseRequest]{Name: connection, Body: in})
+	return Call(ctx, c, deviceapi.BrowseConnection, wire.NameAndBody[BrowseRequest]{Name: connection, Body: in})
 }
 
 // GenerateClientCertificate returns a certificate and key for an OPC UA connection without saving them.
 func (c *Client) GenerateClientCertificate(ctx context.Context, connection string) (GeneratedCertificate, error) {
-	return Call(ctx, c, devices.GenerateClientCertificate, wire.Name{Name: connection})
+	return Call(ctx, c, deviceapi.GenerateClientCertificate, wire.Name{Name: connection})
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/nodes"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // Certificates is an alias for [api.Certificates].
@@ -19,5 +19,5 @@ type NodeCertificate = api.NodeCertificate
 
 // Certificates lists the cluster's certificates. Role viewer.
 func (c *Client) Certificates(ctx context.Context) (Certificates, error) {
-	return Call(ctx, c, nodes.ListCertificates, wire.None{})
+	return Call(ctx, c, nodeapi.ListCertificates, wire.None{})
 }

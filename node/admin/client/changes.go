@@ -6,8 +6,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/projects"
-	"signalbox.internal/node/wire/revisions"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 // Document is an alias for [api.Document].
@@ -37,9 +37,9 @@ type LoggedChange = api.LoggedChange
 // HistoryQuery is an alias for [api.HistoryQuery].
 type HistoryQuery = api.HistoryQuery
 
-func historyInput(q HistoryQuery) revisions.HistoryInput {
-	page := revisions.Page{Before: optionalRevision(q.Before), Limit: wire.Limit(q.Limit)}
-	return revisions.HistoryInput{Page: page, Kind: q.Kind, Name: q.Name, Diff: q.Diff, Actor: q.Actor, Q: q.Search, From: q.From, To: q.To}
+func historyInput(q HistoryQuery) revisionapi.HistoryInput {
+	page := revisionapi.Page{Before: optionalRevision(q.Before), Limit: wire.Limit(q.Limit)}
+	return revisionapi.HistoryInput{Page: page, Kind: q.Kind, Name: q.Name, Diff: q.Diff, Actor: q.Actor, Q: q.Search, From: q.From, To: q.To}
 }
 
 // optionalRevision returns nil for 0, so that the parameter is omitted.
@@ -61,18 +61,18 @@ type RollbackRequest = api.RollbackRequest
 
 // Plan compares documents with the configuration and changes nothing.
 func (c *Client) Plan(ctx context.Context, in PlanRequest) (Plan, error) {
-	return Call(ctx, c, projects.Plan, wire.Body[PlanRequest]{Body: in})
+	return Call(ctx, c, projectapi.Plan, wire.Body[PlanRequest]{Body: in})
 }
 
 // Apply makes the configuration what the documents say: one revision or nothing.
 func (c *Client) Apply(ctx context.Context, in ApplyRequest) (Applied, error) {
-	return Call(ctx, c, projects.Apply, wire.Body[ApplyRequest]{Body: in})
+	return Call(ctx, c, projectapi.Apply, wire.Body[ApplyRequest]{Body: in})
 }
 
 // Export returns the definitions of some kinds, single ones as KIND/NAME, or all
 // as YAML documents. Equal configurations give equal bytes.
 func (c *Client) Export(ctx context.Context, what ...string) ([]byte, error) {
-	var in projects.ExportInput
+	var in projectapi.ExportInput
 	for _, w := range what {
 		if strings.Contains(w, "/") {
 			in.Definition = append(in.Definition, w)
@@ -80,26 +80,26 @@ func (c *Client) Export(ctx context.Context, what ...string) ([]byte, error) {
 			in.Kind = append(in.Kind, w)
 		}
 	}
-	raw, err := Call(ctx, c, projects.Export, in)
+	raw, err := Call(ctx, c, projectapi.Export, in)
 	return raw.Body, err
 }
 
 // History returns revisions, newest first.
 func (c *Client) History(ctx context.Context, q HistoryQuery) (List[Revision], error) {
-	return Call(ctx, c, revisions.History, historyInput(q))
+	return Call(ctx, c, revisionapi.History, historyInput(q))
 }
 
 // Diff compares two revisions; to 0 means the newest.
 func (c *Client) Diff(ctx context.Context, from, to int64) (Diff, error) {
-	return Call(ctx, c, revisions.Diff, revisions.DiffInput{From: &from, To: optionalRevision(to)})
+	return Call(ctx, c, revisionapi.Diff, revisionapi.DiffInput{From: &from, To: optionalRevision(to)})
 }
 
 // State returns the configuration as of a revision; 0 means the newest.
 func (c *Client) State(ctx context.Context, revision int64) (State, error) {
-	return Call(ctx, c, revisions.State, revisions.StateInput{Revision: optionalRevision(revision)})
+	return Call(ctx, c, revisionapi.State, revisionapi.StateInput{Revision: optionalRevision(revision)})
 }
 
 // Rollback restores the state of a revision in a new revision.
 func (c *Client) Rollback(ctx context.Context, in RollbackRequest) (Applied, error) {
-	return Call(ctx, c, revisions.Rollback, wire.Body[RollbackRequest]{Body: in})
+	return Call(ctx, c, revisionapi.Rollback, wire.Body[RollbackRequest]{Body: in})
 }

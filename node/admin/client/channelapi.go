@@ -3,7 +3,7 @@ package client
 import (
 	"context"
 
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // ChannelsOpenAPIQuery selects what [Client.ChannelsOpenAPI] describes.
@@ -15,6 +15,6 @@ type ChannelsOpenAPIQuery struct {
 
 // ChannelsOpenAPI returns an OpenAPI 3.1 document for the HTTP channels, as JSON.
 func (c *Client) ChannelsOpenAPI(ctx context.Context, q ChannelsOpenAPIQuery) ([]byte, error) {
-	doc, err := Call(ctx, c, channels.DescribeChannels, channels.DescribeChannelsInput{Channel: q.Channels, Server: q.Server, Title: q.Title})
+	doc, err := Call(ctx, c, channelapi.DescribeChannels, channelapi.DescribeChannelsInput{Channel: q.Channels, Server: q.Server, Title: q.Title})
 	return doc.Body, err
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/services"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // CheckRequest is an alias for [api.CheckRequest].
@@ -43,15 +43,15 @@ type TestError = api.TestError
 
 // Check compiles packages and says what deploying them would do; nothing changes.
 func (c *Client) Check(ctx context.Context, in CheckRequest) ([]CheckedPackage, error) {
-	return items(Call(ctx, c, services.CheckPackages, wire.Body[CheckRequest]{Body: in}))
+	return items(Call(ctx, c, serviceapi.CheckPackages, wire.Body[CheckRequest]{Body: in}))
 }
 
 // Test runs the tests of a package that need not be deployed.
 func (c *Client) Test(ctx context.Context, in TestRequest) (TestReport, error) {
-	return Call(ctx, c, services.TestPackage, wire.Body[TestRequest]{Body: in})
+	return Call(ctx, c, serviceapi.TestPackage, wire.Body[TestRequest]{Body: in})
 }
 
 // Calls says what a service calls and what calls it.
 func (c *Client) Calls(ctx context.Context, name string) (Calls, error) {
-	return Call(ctx, c, services.ListCalls, wire.Name{Name: name})
+	return Call(ctx, c, serviceapi.ListCalls, wire.Name{Name: name})
 }

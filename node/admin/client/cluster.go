@@ -7,9 +7,9 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/database"
-	"signalbox.internal/node/wire/signin"
-	"signalbox.internal/node/wire/status"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // Health is an alias for [api.Health].
@@ -72,7 +72,7 @@ type Events = api.Events
 // Health asks whether the node serves; it needs no token. A node that answers
 // but is not ready is a result, not an error.
 func (c *Client) Health(ctx context.Context) (Health, error) {
-	h, err := Call(ctx, c, status.Health, wire.None{})
+	h, err := Call(ctx, c, statusapi.Health, wire.None{})
 	if p, ok := errors.AsType[*Problem](err); ok && p.Status == http.StatusServiceUnavailable && p.Code == "" {
 		return Health{}, nil
 	}
@@ -81,67 +81,67 @@ func (c *Client) Health(ctx context.Context) (Health, error) {
 
 // Me tells who the caller is to the API.
 func (c *Client) Me(ctx context.Context) (Me, error) {
-	return Call(ctx, c, signin.Me, wire.None{})
+	return Call(ctx, c, signinapi.Me, wire.None{})
 }
 
 // Status returns the cluster at a glance.
 func (c *Client) Status(ctx context.Context) (Status, error) {
-	return Call(ctx, c, status.Status, wire.None{})
+	return Call(ctx, c, statusapi.Status, wire.None{})
 }
 
 // Nodes lists the nodes.
 func (c *Client) Nodes(ctx context.Context) ([]Node, error) {
-	return items(Call(ctx, c, status.ListNodes, wire.None{}))
+	return items(Call(ctx, c, statusapi.ListNodes, wire.None{}))
 }
 
 // Stats returns the live figures of the node that answers.
 func (c *Client) Stats(ctx context.Context) (Stats, error) {
-	return Call(ctx, c, status.Stats, status.StatsInput{})
+	return Call(ctx, c, statusapi.Stats, statusapi.StatsInput{})
 }
 
 // StatsOfAll returns the live figures of all nodes together. A node that does not
 // answer within a second is missing, and named.
 func (c *Client) StatsOfAll(ctx context.Context) (Stats, error) {
-	return Call(ctx, c, status.Stats, status.StatsInput{All: true})
+	return Call(ctx, c, statusapi.Stats, statusapi.StatsInput{All: true})
 }
 
 // Connections lists the health of outgoing connections.
 func (c *Client) Connections(ctx context.Context) ([]Connection, error) {
-	return items(Call(ctx, c, status.ListConnections, status.ListConnectionsInput{}))
+	return items(Call(ctx, c, statusapi.ListConnections, statusapi.ListConnectionsInput{}))
 }
 
 // ConnectionsOfAll lists the health of outgoing connections for all nodes together:
 // one is down when it is down for any of them.
 func (c *Client) ConnectionsOfAll(ctx context.Context) ([]Connection, error) {
-	return items(Call(ctx, c, status.ListConnections, status.ListConnectionsInput{All: true}))
+	return items(Call(ctx, c, statusapi.ListConnections, statusapi.ListConnectionsInput{All: true}))
 }
 
 // Problems lists the definitions that a node could not put into force, of all
 // nodes that answer.
 func (c *Client) Problems(ctx context.Context) ([]NodeProblem, error) {
-	return items(Call(ctx, c, status.ListProblems, wire.None{}))
+	return items(Call(ctx, c, statusapi.ListProblems, wire.None{}))
 }
 
 // AcceptODB takes an ODB that is behind the node as it is.
 func (c *Client) AcceptODB(ctx context.Context) (AcceptedODB, error) {
-	return Call(ctx, c, database.AcceptODB, wire.None{})
+	return Call(ctx, c, placementapi.AcceptODB, wire.None{})
 }
 
 // Events waits up to 25 s for something that happened after cursor; with an
 // empty cursor it answers at once with the present one.
 func (c *Client) Events(ctx context.Context, cursor string) (Events, error) {
-	return Call(ctx, c, status.Events, status.EventsInput{After: cursor})
+	return Call(ctx, c, statusapi.Events, statusapi.EventsInput{After: cursor})
 }
 
 // Metrics returns the node's figures in Prometheus' text format.
 func (c *Client) Metrics(ctx context.Context) ([]byte, error) {
 	// This is the only operation whose path is not below the prefix.
-	_, raw, err := c.raw(ctx, request{method: status.Metrics.Method, path: status.Metrics.Path})
+	_, raw, err := c.raw(ctx, request{method: statusapi.Metrics.Method, path: statusapi.Metrics.Path})
 	return raw, err
 }
 
 // OpenAPI returns the description of the API.
 func (c *Client) OpenAPI(ctx context.Context) ([]byte, error) {
-	doc, err := Call(ctx, c, status.OpenAPI, wire.None{})
+	doc, err := Call(ctx, c, statusapi.OpenAPI, wire.None{})
 	return doc.Body, err
 }

@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/consents"
+	"signalbox.internal/node/wire/consentapi"
 )
 
 // ConsentWithBrowser signs a user in at the provider of a security definition with the grant authorization_code.
@@ -18,8 +18,8 @@ func (c *Client) ConsentWithBrowser(ctx context.Context, security string, open f
 		return err
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
-	start := consents.ConsentStart{RedirectURI: redirectURI}
-	flow, err := Call(ctx, c, consents.StartConsent, wire.NameAndBody[consents.ConsentStart]{Name: security, Body: start})
+	start := consentapi.ConsentStart{RedirectURI: redirectURI}
+	flow, err := Call(ctx, c, consentapi.StartConsent, wire.NameAndBody[consentapi.ConsentStart]{Name: security, Body: start})
 	if err != nil {
 		return err
 	}
@@ -35,8 +35,8 @@ func (c *Client) ConsentWithBrowser(ctx context.Context, security string, open f
 	if err != nil {
 		return err
 	}
-	finish := consents.ConsentFinish{Flow: flow.Flow, Response: response}
-	if _, err := Call(ctx, c, consents.FinishConsent, wire.NameAndBody[consents.ConsentFinish]{Name: security, Body: finish}); err != nil {
+	finish := consentapi.ConsentFinish{Flow: flow.Flow, Response: response}
+	if _, err := Call(ctx, c, consentapi.FinishConsent, wire.NameAndBody[consentapi.ConsentFinish]{Name: security, Body: finish}); err != nil {
 		return err
 	}
 	receiver.success = "Signalbox has received your consent."

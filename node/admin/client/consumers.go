@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // These constants are documented in package [api].
@@ -30,5 +30,5 @@ type ChannelBacklog = api.ChannelBacklog
 
 // Consumers returns the condition of the channels that consume messages.
 func (c *Client) Consumers(ctx context.Context) (Consumers, error) {
-	return Call(ctx, c, channels.ListConsumers, wire.None{})
+	return Call(ctx, c, channelapi.ListConsumers, wire.None{})
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/services"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // Package is an alias for [api.Package].
@@ -35,5 +35,5 @@ type BuildMessage = api.BuildMessage
 // Deploy deploys packages and returns when the node runs them. Code that does
 // not compile is a [*Problem] with [CodeBuild] and Messages.
 func (c *Client) Deploy(ctx context.Context, in DeployRequest) (Deployed, error) {
-	return Call(ctx, c, services.Deploy, wire.Body[DeployRequest]{Body: in})
+	return Call(ctx, c, serviceapi.Deploy, wire.Body[DeployRequest]{Body: in})
 }

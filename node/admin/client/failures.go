@@ -5,8 +5,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/messages"
-	"signalbox.internal/node/wire/trials"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/trialapi"
 )
 
 // FailureGroup is an alias for [api.FailureGroup].
@@ -35,11 +35,11 @@ const (
 
 // FailureGroups returns the unresolved messages grouped by cause, the largest group first.
 func (c *Client) FailureGroups(ctx context.Context, q FailureGroupQuery) (FailureGroups, error) {
-	return Call(ctx, c, messages.ListFailureGroups, messages.ListFailureGroupsInput{Service: q.Service, Cause: q.Cause})
+	return Call(ctx, c, messageapi.ListFailureGroups, messageapi.ListFailureGroupsInput{Service: q.Service, Cause: q.Cause})
 }
 
 // TryPackage runs an undeployed package with sample input or the stored input of a message. A
 // failure of the code is a result, not an error.
 func (c *Client) TryPackage(ctx context.Context, in TrialRequest) (Trial, error) {
-	return Call(ctx, c, trials.TryPackage, wire.Body[TrialRequest]{Body: in})
+	return Call(ctx, c, trialapi.TryPackage, wire.Body[TrialRequest]{Body: in})
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/figures"
+	"signalbox.internal/node/wire/timeseriesapi"
 )
 
 // FiguresQuery is an alias for [api.FiguresQuery].
@@ -23,7 +23,7 @@ type FiguresPoint = api.FiguresPoint
 
 // Figures returns what was counted in a length of time, on all nodes together.
 func (c *Client) Figures(ctx context.Context, q FiguresQuery) (FiguresRange, error) {
-	req, err := requestFor(figures.Figures, figuresInput(q))
+	req, err := requestFor(timeseriesapi.Figures, figuresInput(q))
 	if err != nil {
 		return FiguresRange{}, err
 	}
@@ -44,7 +44,7 @@ func (c *Client) RawFiguresTable(ctx context.Context, q FiguresQuery) ([]byte, e
 }
 
 func (c *Client) figuresTable(ctx context.Context, q FiguresQuery, raw bool) ([]byte, error) {
-	req, err := requestFor(figures.FiguresTable, figures.TableInput{Input: figuresInput(q), Raw: raw})
+	req, err := requestFor(timeseriesapi.FiguresTable, timeseriesapi.TableInput{Input: figuresInput(q), Raw: raw})
 	if err != nil {
 		return nil, err
 	}
@@ -53,8 +53,8 @@ func (c *Client) figuresTable(ctx context.Context, q FiguresQuery, raw bool) ([]
 	return table, err
 }
 
-func figuresInput(q FiguresQuery) figures.Input {
-	return figures.Input{
+func figuresInput(q FiguresQuery) timeseriesapi.Input {
+	return timeseriesapi.Input{
 		Scope:   q.Scope,
 		Name:    q.Name,
 		From:    q.From,

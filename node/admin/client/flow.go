@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/flow"
+	"signalbox.internal/node/wire/flowapi"
 )
 
 // Flow is an alias for [api.Flow].
@@ -22,5 +22,5 @@ type FlowTraffic = api.FlowTraffic
 
 // Flow returns the graph of the cluster's message flows with its recent traffic.
 func (c *Client) Flow(ctx context.Context) (Flow, error) {
-	return Call(ctx, c, flow.Flow, wire.None{})
+	return Call(ctx, c, flowapi.Flow, wire.None{})
 }

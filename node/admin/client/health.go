@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/alerts"
+	"signalbox.internal/node/wire/alertapi"
 )
 
 // These constants are documented in package [api].
@@ -32,6 +32,6 @@ type NodeResources = api.NodeResources
 
 // AlertRules returns the effective alert rules, including built-in and disabled ones.
 func (c *Client) AlertRules(ctx context.Context) ([]AlertRule, error) {
-	rules, err := Call(ctx, c, alerts.ListAlertRules, wire.None{})
+	rules, err := Call(ctx, c, alertapi.ListAlertRules, wire.None{})
 	return rules.Items, err
 }

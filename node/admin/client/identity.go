@@ -11,7 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/signin"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -32,12 +32,12 @@ const OIDCCallback = api.OIDCCallback
 
 // IdentityProviders lists the providers that users can sign in with. It needs no token.
 func (c *Client) IdentityProviders(ctx context.Context) ([]IdentityProvider, error) {
-	return items(Call(ctx, c, signin.ListIdentityProviders, wire.None{}))
+	return items(Call(ctx, c, signinapi.ListIdentityProviders, wire.None{}))
 }
 
 // StartOIDC starts a sign-in with OpenID Connect. It needs no token.
 func (c *Client) StartOIDC(ctx context.Context, in StartOIDC) (OIDCFlow, error) {
-	flow, err := Call(ctx, c, signin.StartOIDC, wire.Body[StartOIDC]{Body: in})
+	flow, err := Call(ctx, c, signinapi.StartOIDC, wire.Body[StartOIDC]{Body: in})
 	if err != nil {
 		return OIDCFlow{}, err
 	}
@@ -57,7 +57,7 @@ func checkFlowURL(flow OIDCFlow) error {
 
 // FinishOIDC completes a sign-in with OpenID Connect. It needs no token.
 func (c *Client) FinishOIDC(ctx context.Context, in FinishOIDC) (Me, error) {
-	return Call(ctx, c, signin.FinishOIDC, wire.Body[FinishOIDC]{Body: in})
+	return Call(ctx, c, signinapi.FinishOIDC, wire.Body[FinishOIDC]{Body: in})
 }
 
 // SignInWithDevice returns a token through the device flow. It calls show once, with the address and the code for

@@ -4,43 +4,43 @@ import (
 	"context"
 
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // Integrations decodes the list of integrations into out. [Client.OpenAPI] describes the JSON of these routes.
 func (c *Client) Integrations(ctx context.Context, out any) error {
-	return callInto(ctx, c, integrations.ListIntegrations, wire.None{}, out)
+	return callInto(ctx, c, integrationapi.ListIntegrations, wire.None{}, out)
 }
 
 // Integration decodes the state, last run and counts of an integration into out.
 func (c *Client) Integration(ctx context.Context, name string, out any) error {
-	return callInto(ctx, c, integrations.ShowIntegration, wire.Name{Name: name}, out)
+	return callInto(ctx, c, integrationapi.ShowIntegration, wire.Name{Name: name}, out)
 }
 
 // PauseIntegration pauses the channels and jobs of an integration.
 func (c *Client) PauseIntegration(ctx context.Context, name string) error {
-	return noResult(Call(ctx, c, integrations.PauseIntegration, wire.Name{Name: name}))
+	return noResult(Call(ctx, c, integrationapi.PauseIntegration, wire.Name{Name: name}))
 }
 
 // ResumeIntegration resumes the channels and jobs of an integration.
 func (c *Client) ResumeIntegration(ctx context.Context, name string) error {
-	return noResult(Call(ctx, c, integrations.ResumeIntegration, wire.Name{Name: name}))
+	return noResult(Call(ctx, c, integrationapi.ResumeIntegration, wire.Name{Name: name}))
 }
 
 // RunIntegration starts the job of an integration or polls its source, and does not wait for the result.
 func (c *Client) RunIntegration(ctx context.Context, name string) error {
-	return noResult(Call(ctx, c, integrations.RunIntegration, wire.Name{Name: name}))
+	return noResult(Call(ctx, c, integrationapi.RunIntegration, wire.Name{Name: name}))
 }
 
 // DeleteIntegration deletes an integration in one revision.
 func (c *Client) DeleteIntegration(ctx context.Context, name string, in, out any) error {
-	op := wire.Op[wire.NameAndBody[any], any](integrations.DeleteIntegration)
+	op := wire.Op[wire.NameAndBody[any], any](integrationapi.DeleteIntegration)
 	return callInto(ctx, c, op, wire.NameAndBody[any]{Name: name, Body: in}, out)
 }
 
 // StarterCode generates the first version of a package.
 func (c *Client) StarterCode(ctx context.Context, in, out any) error {
-	op := wire.Op[wire.Body[any], any](integrations.StarterCode)
+	op := wire.Op[wire.Body[any], any](integrationapi.StarterCode)
 	return callInto(ctx, c, op, wire.Body[any]{Body: in}, out)
 }
 

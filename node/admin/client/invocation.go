@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/invocations"
+	"signalbox.internal/node/wire/invocationapi"
 )
 
 // Started is an alias for [api.Started].
@@ -20,7 +20,7 @@ type Invocation = api.Invocation
 
 // Start calls a service without waiting for its answer; cid may be empty.
 func (c *Client) Start(ctx context.Context, name string, input json.RawMessage, cid string) (Started, error) {
-	req, err := invokeRequest(invocations.InvokeInput{Name: name, Async: true, CID: cid, Body: input})
+	req, err := invokeRequest(invocationapi.InvokeInput{Name: name, Async: true, CID: cid, Body: input})
 	if err != nil {
 		return Started{}, err
 	}
@@ -31,13 +31,13 @@ func (c *Client) Start(ctx context.Context, name string, input json.RawMessage, 
 
 // Invocation tells how a call that was started is, at the node that runs it.
 func (c *Client) Invocation(ctx context.Context, cid string) (Invocation, error) {
-	return Call(ctx, c, invocations.ShowInvocation, wire.ID{ID: cid})
+	return Call(ctx, c, invocationapi.ShowInvocation, wire.ID{ID: cid})
 }
 
 // Invoke calls a service with JSON; nil means null. cid may be empty. An error
 // of the service is a [*Problem] with the service's code.
 func (c *Client) Invoke(ctx context.Context, name string, input json.RawMessage, cid string) (Answer, error) {
-	req, err := invokeRequest(invocations.InvokeInput{Name: name, CID: cid, Body: input})
+	req, err := invokeRequest(invocationapi.InvokeInput{Name: name, CID: cid, Body: input})
 	if err != nil {
 		return Answer{}, err
 	}
@@ -53,9 +53,9 @@ func (c *Client) Invoke(ctx context.Context, name string, input json.RawMessage,
 }
 
 // invokeRequest encodes a call. An empty input is sent as null.
-func invokeRequest(in invocations.InvokeInput) (request, error) {
+func invokeRequest(in invocationapi.InvokeInput) (request, error) {
 	if len(in.Body) == 0 {
 		in.Body = json.RawMessage("null")
 	}
-	return requestFor(invocations.Invoke, in)
+	return requestFor(invocationapi.Invoke, in)
 }

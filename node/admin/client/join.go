@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/joins"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 )
 
@@ -35,12 +35,12 @@ type DecideJoin = api.DecideJoin
 
 // CommitToJoin sends a commitment and returns the cluster's part of the code.
 func (c *Client) CommitToJoin(ctx context.Context, in JoinCommit) (JoinSalt, error) {
-	return Call(ctx, c, joins.CommitToJoin, wire.Body[JoinCommit]{Body: in})
+	return Call(ctx, c, joinapi.CommitToJoin, wire.Body[JoinCommit]{Body: in})
 }
 
 // Join asks to become a node, or how far that is.
 func (c *Client) Join(ctx context.Context, in JoinAsk) (JoinAnswer, error) {
-	req, err := requestFor(joins.Join, wire.Body[JoinAsk]{Body: in})
+	req, err := requestFor(joinapi.Join, wire.Body[JoinAsk]{Body: in})
 	if err != nil {
 		return JoinAnswer{}, err
 	}
@@ -52,17 +52,17 @@ func (c *Client) Join(ctx context.Context, in JoinAsk) (JoinAnswer, error) {
 
 // CreateJoinToken makes a join token.
 func (c *Client) CreateJoinToken(ctx context.Context, in CreateJoinToken) (NewJoinToken, error) {
-	return Call(ctx, c, joins.CreateJoinToken, wire.Body[CreateJoinToken]{Body: in})
+	return Call(ctx, c, joinapi.CreateJoinToken, wire.Body[CreateJoinToken]{Body: in})
 }
 
 // JoinTokens lists join tokens.
 func (c *Client) JoinTokens(ctx context.Context) ([]odb.JoinToken, error) {
-	return items(Call(ctx, c, joins.ListJoinTokens, wire.None{}))
+	return items(Call(ctx, c, joinapi.ListJoinTokens, wire.None{}))
 }
 
 // DeleteJoinToken revokes a join token.
 func (c *Client) DeleteJoinToken(ctx context.Context, id string) error {
-	return noResult(Call(ctx, c, joins.DeleteJoinToken, wire.ID{ID: id}))
+	return noResult(Call(ctx, c, joinapi.DeleteJoinToken, wire.ID{ID: id}))
 }
 
 // WaitingBox is an alias for [api.WaitingBox].
@@ -70,10 +70,10 @@ type WaitingBox = api.WaitingBox
 
 // JoinRequests lists the boxes that asked to join.
 func (c *Client) JoinRequests(ctx context.Context) ([]WaitingBox, error) {
-	return items(Call(ctx, c, joins.ListJoinRequests, wire.None{}))
+	return items(Call(ctx, c, joinapi.ListJoinRequests, wire.None{}))
 }
 
 // DecideJoin approves or refuses a box that waits.
 func (c *Client) DecideJoin(ctx context.Context, id string, in DecideJoin) error {
-	return noResult(Call(ctx, c, joins.DecideJoin, joins.DecideJoinInput{ID: id, Body: in}))
+	return noResult(Call(ctx, c, joinapi.DecideJoin, joinapi.DecideJoinInput{ID: id, Body: in}))
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/sharedstate"
+	"signalbox.internal/node/wire/stateapi"
 )
 
 // KeyValue is an alias for [api.KeyValue].
@@ -22,21 +22,21 @@ type SetKeyValue = api.SetKeyValue
 
 // KeyValues lists entries of the key/value store by their keys, without their values.
 func (c *Client) KeyValues(ctx context.Context, q KeyValueQuery) (KeyValues, error) {
-	return Call(ctx, c, sharedstate.ListKeyValues, sharedstate.ListKeyValuesInput{Prefix: q.Prefix, Limit: wire.Limit(q.Limit), After: q.After})
+	return Call(ctx, c, stateapi.ListKeyValues, stateapi.ListKeyValuesInput{Prefix: q.Prefix, Limit: wire.Limit(q.Limit), After: q.After})
 }
 
 // KeyValue returns an entry with its value.
 func (c *Client) KeyValue(ctx context.Context, key string) (KeyValue, error) {
-	return Call(ctx, c, sharedstate.ShowKeyValue, sharedstate.Key{Key: key})
+	return Call(ctx, c, stateapi.ShowKeyValue, stateapi.Key{Key: key})
 }
 
 // SetKeyValue stores a value under a key; a [*Problem] with the status 409 says that
 // something else was there than the caller wanted.
 func (c *Client) SetKeyValue(ctx context.Context, key string, in SetKeyValue) (KeyValue, error) {
-	return Call(ctx, c, sharedstate.PutKeyValue, sharedstate.PutKeyValueInput{Key: key, Body: in})
+	return Call(ctx, c, stateapi.PutKeyValue, stateapi.PutKeyValueInput{Key: key, Body: in})
 }
 
 // DeleteKeyValue removes an entry of any type.
 func (c *Client) DeleteKeyValue(ctx context.Context, key string) error {
-	return noResult(Call(ctx, c, sharedstate.DeleteKeyValue, sharedstate.Key{Key: key}))
+	return noResult(Call(ctx, c, stateapi.DeleteKeyValue, stateapi.Key{Key: key}))
 }

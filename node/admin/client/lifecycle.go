@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/messages"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // These constants are documented in package [api].
@@ -41,5 +41,5 @@ type DiscardedMessages = api.DiscardedMessages
 
 // Discard resolves failed messages without processing them. It is idempotent.
 func (c *Client) Discard(ctx context.Context, in Discard) (DiscardedMessages, error) {
-	return Call(ctx, c, messages.DiscardMessages, wire.Body[Discard]{Body: in})
+	return Call(ctx, c, messageapi.DiscardMessages, wire.Body[Discard]{Body: in})
 }

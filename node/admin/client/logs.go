@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/logs"
+	"signalbox.internal/node/wire/logapi"
 )
 
 // LogLine is an alias for [api.LogLine].
@@ -19,7 +19,7 @@ type LogLines = api.LogLines
 
 // Logs returns lines of the logs of all nodes that answer, as one log.
 func (c *Client) Logs(ctx context.Context, q LogQuery) (LogLines, error) {
-	return Call(ctx, c, logs.Logs, logs.Input{
+	return Call(ctx, c, logapi.Logs, logapi.Input{
 		Node:      q.Node,
 		CID:       q.CID,
 		Level:     q.Level,

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/messages"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // Message is an alias for [api.Message].
@@ -43,7 +43,7 @@ type ResentMessages = api.ResentMessages
 
 // Messages lists what came through the cluster, the newest first.
 func (c *Client) Messages(ctx context.Context, q MessageQuery) (Messages, error) {
-	return Call(ctx, c, messages.ListMessages, messages.ListMessagesInput{
+	return Call(ctx, c, messageapi.ListMessages, messageapi.ListMessagesInput{
 		CID:        q.CID,
 		Node:       q.Node,
 		Channel:    q.Channel,
@@ -67,15 +67,15 @@ func (c *Client) Messages(ctx context.Context, q MessageQuery) (Messages, error)
 // MessageContent returns what is kept of the content of a message; the audit log has an
 // entry of each look.
 func (c *Client) MessageContent(ctx context.Context, id string) (MessageContent, error) {
-	return Call(ctx, c, messages.MessageContent, wire.ID{ID: id})
+	return Call(ctx, c, messageapi.MessageContent, wire.ID{ID: id})
 }
 
 // Trace tells all that is known of a correlation id.
 func (c *Client) Trace(ctx context.Context, cid string) (Trace, error) {
-	return Call(ctx, c, messages.Trace, messages.TraceInput{CID: cid})
+	return Call(ctx, c, messageapi.Trace, messageapi.TraceInput{CID: cid})
 }
 
 // Resend sends messages again, and waits for what becomes of them.
 func (c *Client) Resend(ctx context.Context, in Resend) (ResentMessages, error) {
-	return Call(ctx, c, messages.ResendMessages, wire.Body[Resend]{Body: in})
+	return Call(ctx, c, messageapi.ResendMessages, wire.Body[Resend]{Body: in})
 }

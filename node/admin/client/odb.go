@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/database"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -28,14 +28,14 @@ type TableSum = api.TableSum
 
 // CheckODB has the ODB checked, as the node that answers reaches it.
 func (c *Client) CheckODB(ctx context.Context) (odb.CheckReport, error) {
-	return Call(ctx, c, database.CheckODB, wire.None{})
+	return Call(ctx, c, placementapi.CheckODB, wire.None{})
 }
 
 // CopyODB moves the ODB to another database while the cluster runs; progress is
 // told of each step and may be nil. When ctx ends before the switch, nothing is
 // moved.
 func (c *Client) CopyODB(ctx context.Context, to string, progress func(CopyStep)) (CopiedODB, error) {
-	req, err := requestFor(database.CopyODB, wire.Body[CopyODB]{Body: CopyODB{To: to}})
+	req, err := requestFor(placementapi.CopyODB, wire.Body[CopyODB]{Body: CopyODB{To: to}})
 	if err != nil {
 		return CopiedODB{}, err
 	}

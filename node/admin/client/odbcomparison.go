@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/database"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 // ODBComparison is an alias for [api.ODBComparison].
@@ -23,5 +23,5 @@ type RepairedODB = api.RepairedODB
 // RepairODB replaces an outvoted replica with the majority's copy, and returns once a comparison has
 // confirmed the result. Any node accepts the request.
 func (c *Client) RepairODB(ctx context.Context, in RepairODB) (RepairedODB, error) {
-	return Call(ctx, c, database.RepairODB, wire.Body[RepairODB]{Body: in})
+	return Call(ctx, c, placementapi.RepairODB, wire.Body[RepairODB]{Body: in})
 }

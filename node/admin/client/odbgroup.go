@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/database"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 // ODBGroup is an alias for [api.ODBGroup].
@@ -17,7 +17,7 @@ type ODBMember = api.ODBMember
 // ODBGroup tells how the boxes are that keep the ODB. It is NotFound when the ODB is a
 // file or a server.
 func (c *Client) ODBGroup(ctx context.Context) (ODBGroup, error) {
-	return Call(ctx, c, database.ShowODBGroup, wire.None{})
+	return Call(ctx, c, placementapi.ShowODBGroup, wire.None{})
 }
 
 // RescueODB is an alias for [api.RescueODB].
@@ -29,7 +29,7 @@ type RescuedODB = api.RescuedODB
 // RescueODB has the ODB go on with what one node has, when a majority of those that keep it
 // is gone for good. If in names a node, the client must reach that node.
 func (c *Client) RescueODB(ctx context.Context, in RescueODB) (RescuedODB, error) {
-	return Call(ctx, c, database.RescueODB, wire.Body[RescueODB]{Body: in})
+	return Call(ctx, c, placementapi.RescueODB, wire.Body[RescueODB]{Body: in})
 }
 
 // RescueRisk is an alias for [api.RescueRisk].
@@ -37,5 +37,5 @@ type RescueRisk = api.RescueRisk
 
 // PlanRescue reports the outcome of a rescue from the newest reachable replica, and changes nothing.
 func (c *Client) PlanRescue(ctx context.Context) (RescuedODB, error) {
-	return Call(ctx, c, database.PlanRescue, wire.None{})
+	return Call(ctx, c, placementapi.PlanRescue, wire.None{})
 }

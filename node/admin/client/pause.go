@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/pause"
+	"signalbox.internal/node/wire/pauseapi"
 )
 
 // ClusterPause is an alias for [api.ClusterPause].
@@ -19,10 +19,10 @@ type ResumeCluster = api.ResumeCluster
 
 // ClusterPause lists what waits in a paused cluster.
 func (c *Client) ClusterPause(ctx context.Context) (ClusterPause, error) {
-	return Call(ctx, c, pause.GetPause, wire.None{})
+	return Call(ctx, c, pauseapi.GetPause, wire.None{})
 }
 
 // ResumeCluster resumes some or all items of a paused cluster, and returns the new state.
 func (c *Client) ResumeCluster(ctx context.Context, in ResumeCluster) (ClusterPause, error) {
-	return Call(ctx, c, pause.ResumeCluster, wire.Body[ResumeCluster]{Body: in})
+	return Call(ctx, c, pauseapi.ResumeCluster, wire.Body[ResumeCluster]{Body: in})
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/projects"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // PlannedPackage is an alias for [api.PlannedPackage].
@@ -25,5 +25,5 @@ type ProjectPackage = api.ProjectPackage
 // Project returns the definitions and package versions that can be applied to other clusters.
 // [Client.Source] returns the files of a package.
 func (c *Client) Project(ctx context.Context) (Project, error) {
-	return Call(ctx, c, projects.ExportProject, projects.ExportProjectInput{})
+	return Call(ctx, c, projectapi.ExportProject, projectapi.ExportProjectInput{})
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/devices"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 // Register is an alias for [api.Register].
@@ -34,15 +34,15 @@ type RegisterRow = api.RegisterRow
 
 // ReadRegisters reads registers once through a saved Modbus connection.
 func (c *Client) ReadRegisters(ctx context.Context, connection string, q RegisterQuery) (RegisterValues, error) {
-	return Call(ctx, c, devices.ReadRegisters, wire.NameAndBody[RegisterQuery]{Name: connection, Body: q})
+	return Call(ctx, c, deviceapi.ReadRegisters, wire.NameAndBody[RegisterQuery]{Name: connection, Body: q})
 }
 
 // ParseRegisterList converts a vendor's register list. It changes nothing.
 func (c *Client) ParseRegisterList(ctx context.Context, in RegisterImport) (RegisterList, error) {
-	return Call(ctx, c, devices.ParseRegisterList, wire.Body[RegisterImport]{Body: in})
+	return Call(ctx, c, deviceapi.ParseRegisterList, wire.Body[RegisterImport]{Body: in})
 }
 
 // SerialPorts lists the serial ports of a node's host.
 func (c *Client) SerialPorts(ctx context.Context, node string) ([]string, error) {
-	return items(Call(ctx, c, devices.ListSerialPorts, wire.Name{Name: node}))
+	return items(Call(ctx, c, deviceapi.ListSerialPorts, wire.Name{Name: node}))
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/keys"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // These constants are documented in package [api].
@@ -38,11 +38,11 @@ type WaitingNode = api.WaitingNode
 
 // KeyReplacement returns how far the last replacement of the cluster's keys has come.
 func (c *Client) KeyReplacement(ctx context.Context) (KeyReplacement, error) {
-	return Call(ctx, c, keys.GetKeyReplacement, wire.None{})
+	return Call(ctx, c, keyapi.GetKeyReplacement, wire.None{})
 }
 
 // ReplaceKeys begins to replace the authority and all keys that the nodes share, or goes
 // on with a replacement that was begun. It returns at once.
 func (c *Client) ReplaceKeys(ctx context.Context, in ReplaceKeys) (KeyReplacement, error) {
-	return Call(ctx, c, keys.ReplaceKeys, wire.Body[ReplaceKeys]{Body: in})
+	return Call(ctx, c, keyapi.ReplaceKeys, wire.Body[ReplaceKeys]{Body: in})
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/restarts"
+	"signalbox.internal/node/wire/restartapi"
 )
 
 // These constants are documented in package [api].
@@ -47,21 +47,21 @@ type RestartCheck = api.RestartCheck
 // PlanRestart returns what a rolling restart of nodes, by name or id, would do; of
 // all nodes when none is given.
 func (c *Client) PlanRestart(ctx context.Context, nodes ...string) (RestartPlan, error) {
-	return Call(ctx, c, restarts.PlanRestart, restarts.PlanRestartInput{Nodes: nodes})
+	return Call(ctx, c, restartapi.PlanRestart, restartapi.PlanRestartInput{Nodes: nodes})
 }
 
 // BeginRestart begins a rolling restart. It returns at once.
 func (c *Client) BeginRestart(ctx context.Context, in BeginRestart) (RollingRestart, error) {
-	return Call(ctx, c, restarts.BeginRestart, wire.Body[BeginRestart]{Body: in})
+	return Call(ctx, c, restartapi.BeginRestart, wire.Body[BeginRestart]{Body: in})
 }
 
 // Restart returns how far the last rolling restart has come.
 func (c *Client) Restart(ctx context.Context) (RollingRestart, error) {
-	return Call(ctx, c, restarts.GetRestart, wire.None{})
+	return Call(ctx, c, restartapi.GetRestart, wire.None{})
 }
 
 // AbortRestart ends a rolling restart. The node at work gets back into its
 // rotation first; the others are left alone.
 func (c *Client) AbortRestart(ctx context.Context) (RollingRestart, error) {
-	return Call(ctx, c, restarts.AbortRestart, wire.None{})
+	return Call(ctx, c, restartapi.AbortRestart, wire.None{})
 }

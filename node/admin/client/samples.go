@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/trials"
+	"signalbox.internal/node/wire/trialapi"
 )
 
 // SampleRequest is an alias for [api.SampleRequest].
@@ -31,15 +31,15 @@ type SQLColumns = api.SQLColumns
 
 // PreviewSample reads a sample as a channel would, and passes it to the request's package, if any.
 func (c *Client) PreviewSample(ctx context.Context, in SampleRequest) (SampleResult, error) {
-	return Call(ctx, c, trials.PreviewSample, wire.Body[SampleRequest]{Body: in})
+	return Call(ctx, c, trialapi.PreviewSample, wire.Body[SampleRequest]{Body: in})
 }
 
 // Tables lists the tables of a SQL connection.
 func (c *Client) Tables(ctx context.Context, connection string) (SQLTables, error) {
-	return Call(ctx, c, trials.ListTables, wire.Name{Name: connection})
+	return Call(ctx, c, trialapi.ListTables, wire.Name{Name: connection})
 }
 
 // Columns returns the writable columns and unique keys of a table.
 func (c *Client) Columns(ctx context.Context, connection string, table SQLTable) (SQLColumns, error) {
-	return Call(ctx, c, trials.ListColumns, trials.ListColumnsInput{Name: connection, Table: table.Name, Schema: table.Schema})
+	return Call(ctx, c, trialapi.ListColumns, trialapi.ListColumnsInput{Name: connection, Table: table.Name, Schema: table.Schema})
 }

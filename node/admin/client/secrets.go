@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/keys"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // Secrets is an alias for [api.Secrets].
@@ -37,15 +37,15 @@ type ForgottenKey = api.ForgottenKey
 
 // Secrets tells where the secrets of the configuration lie.
 func (c *Client) Secrets(ctx context.Context) (Secrets, error) {
-	return Call(ctx, c, keys.ListSecrets, wire.None{})
+	return Call(ctx, c, keyapi.ListSecrets, wire.None{})
 }
 
 // RotateKeys does one part of a rotation.
 func (c *Client) RotateKeys(ctx context.Context, in RotateKeys) (Rotation, error) {
-	return Call(ctx, c, keys.RotateKeys, wire.Body[RotateKeys]{Body: in})
+	return Call(ctx, c, keyapi.RotateKeys, wire.Body[RotateKeys]{Body: in})
 }
 
 // ForgetKeys takes the old keys away.
 func (c *Client) ForgetKeys(ctx context.Context, in ForgetKeys) (ForgottenKeys, error) {
-	return Call(ctx, c, keys.ForgetKeys, wire.Body[ForgetKeys]{Body: in})
+	return Call(ctx, c, keyapi.ForgetKeys, wire.Body[ForgetKeys]{Body: in})
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/services"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // Service is an alias for [api.Service].
@@ -31,26 +31,26 @@ type Answer = api.Answer
 
 // Services lists the services.
 func (c *Client) Services(ctx context.Context) ([]Service, error) {
-	return items(Call(ctx, c, services.ListServices, wire.None{}))
+	return items(Call(ctx, c, serviceapi.ListServices, wire.None{}))
 }
 
 // Service describes one service.
 func (c *Client) Service(ctx context.Context, name string) (Service, error) {
-	return Call(ctx, c, services.ShowService, wire.Name{Name: name})
+	return Call(ctx, c, serviceapi.ShowService, wire.Name{Name: name})
 }
 
 // Versions lists the versions of a service's package, newest first.
 func (c *Client) Versions(ctx context.Context, name string) ([]Version, error) {
-	return items(Call(ctx, c, services.ListVersions, wire.Name{Name: name}))
+	return items(Call(ctx, c, serviceapi.ListVersions, wire.Name{Name: name}))
 }
 
 // Source returns the files of a version; hash empty means the current one.
 func (c *Client) Source(ctx context.Context, name, hash string) (Source, error) {
-	return Call(ctx, c, services.ShowSource, services.ShowSourceInput{Name: name, Hash: hash})
+	return Call(ctx, c, serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: name, Hash: hash})
 }
 
 // RollbackService puts an earlier version of a service's package into force: all
 // its services change together, as in a deployment.
 func (c *Client) RollbackService(ctx context.Context, name string, in RollbackService) (Deployed, error) {
-	return Call(ctx, c, services.RollbackService, wire.NameAndBody[RollbackService]{Name: name, Body: in})
+	return Call(ctx, c, serviceapi.RollbackService, wire.NameAndBody[RollbackService]{Name: name, Body: in})
 }

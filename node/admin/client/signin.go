@@ -5,8 +5,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/accounts"
-	"signalbox.internal/node/wire/signin"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // Claim is an alias for [api.Claim].
@@ -20,18 +20,18 @@ type ClaimCode = api.ClaimCode
 
 // Claim makes the first administrator; it needs no token.
 func (c *Client) Claim(ctx context.Context, in Claim) (Claimed, error) {
-	return Call(ctx, c, signin.Claim, wire.Body[Claim]{Body: in})
+	return Call(ctx, c, signinapi.Claim, wire.Body[Claim]{Body: in})
 }
 
 // NewClaimCode makes the node that answers forget its code and make another one.
 func (c *Client) NewClaimCode(ctx context.Context) (ClaimCode, error) {
-	return Call(ctx, c, signin.NewClaimCode, wire.None{})
+	return Call(ctx, c, signinapi.NewClaimCode, wire.None{})
 }
 
 // SignIn signs in with a password. With Token the answer has a bearer token; a
 // cookie is for browsers, and this client keeps none.
 func (c *Client) SignIn(ctx context.Context, in SignIn) (Me, error) {
-	return Call(ctx, c, signin.SignIn, wire.Body[SignIn]{Body: in})
+	return Call(ctx, c, signinapi.SignIn, wire.Body[SignIn]{Body: in})
 }
 
 // RenewSignIn is an alias for [api.RenewSignIn].
@@ -39,15 +39,15 @@ type RenewSignIn = api.RenewSignIn
 
 // RenewSignIn returns the next token of a renewable sign-in. It needs no token.
 func (c *Client) RenewSignIn(ctx context.Context, in RenewSignIn) (Me, error) {
-	return Call(ctx, c, signin.RenewSignIn, wire.Body[RenewSignIn]{Body: in})
+	return Call(ctx, c, signinapi.RenewSignIn, wire.Body[RenewSignIn]{Body: in})
 }
 
 // SignOut revokes the bearer token that the client signs in with.
 func (c *Client) SignOut(ctx context.Context) error {
-	return noResult(Call(ctx, c, signin.SignOut, signin.SignOutInput{}))
+	return noResult(Call(ctx, c, signinapi.SignOut, signinapi.SignOutInput{}))
 }
 
 // UnlockAccount lets an account try passwords again.
 func (c *Client) UnlockAccount(ctx context.Context, name string) (Account, error) {
-	return Call(ctx, c, accounts.UnlockAccount, wire.Name{Name: name})
+	return Call(ctx, c, accessapi.UnlockAccount, wire.Name{Name: name})
 }

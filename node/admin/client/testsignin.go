@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/signin"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // TestSignIn is an alias for [api.TestSignIn].
@@ -17,7 +17,7 @@ type SignInReport = api.SignInReport
 // TestSignIn runs one step of a sign-in that creates no account or token. It needs the admin role. A failure at the
 // provider is part of the report, not an error.
 func (c *Client) TestSignIn(ctx context.Context, identity string, in TestSignIn) (SignInReport, error) {
-	report, err := Call(ctx, c, signin.TestSignIn, wire.NameAndBody[TestSignIn]{Name: identity, Body: in})
+	report, err := Call(ctx, c, signinapi.TestSignIn, wire.NameAndBody[TestSignIn]{Name: identity, Body: in})
 	if err == nil && report.Pending != nil {
 		err = checkFlowURL(*report.Pending)
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/messages"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // BusinessKey is an alias for [api.BusinessKey].
@@ -18,5 +18,5 @@ type Timeline = api.Timeline
 
 // Timeline returns what happened to the messages with a business key, which is VALUE or NAME=VALUE.
 func (c *Client) Timeline(ctx context.Context, key string) (Timeline, error) {
-	return Call(ctx, c, messages.MessageTimeline, messages.MessageTimelineInput{Key: key})
+	return Call(ctx, c, messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: key})
 }

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/generators"
+	"signalbox.internal/node/wire/generatorapi"
 )
 
 // DescribeWSDLRequest is an alias for [api.DescribeWSDLRequest].
@@ -22,5 +22,5 @@ type WSDLField = api.WSDLField
 
 // DescribeWSDL lists the operations of a WSDL. It changes nothing in the cluster.
 func (c *Client) DescribeWSDL(ctx context.Context, in DescribeWSDLRequest) (WSDLDescription, error) {
-	return Call(ctx, c, generators.DescribeWSDL, wire.Body[DescribeWSDLRequest]{Body: in})
+	return Call(ctx, c, generatorapi.DescribeWSDL, wire.Body[DescribeWSDLRequest]{Body: in})
 }

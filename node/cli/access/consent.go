@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/consents"
+	"signalbox.internal/node/wire/consentapi"
 )
 
 const (
@@ -71,7 +71,7 @@ func (a *app) completeSecurity(cmd *cobra.Command, given []string, _ string) ([]
 }
 
 func (a *app) showConsent(ctx context.Context, c *client.Client, name string) error {
-	consent, err := client.Call(ctx, c, consents.ShowConsent, wire.Name{Name: name})
+	consent, err := client.Call(ctx, c, consentapi.ShowConsent, wire.Name{Name: name})
 	if err != nil {
 		return fmt.Errorf("show the sign-in of %s: %w", name, err)
 	}
@@ -103,8 +103,8 @@ func (a *app) giveConsent(ctx context.Context, c *client.Client, name string, pa
 }
 
 func (a *app) consentByPaste(ctx context.Context, c *client.Client, name string) error {
-	start := consents.ConsentStart{RedirectURI: pasteRedirect}
-	flow, err := client.Call(ctx, c, consents.StartConsent, wire.NameAndBody[consents.ConsentStart]{Name: name, Body: start})
+	start := consentapi.ConsentStart{RedirectURI: pasteRedirect}
+	flow, err := client.Call(ctx, c, consentapi.StartConsent, wire.NameAndBody[consentapi.ConsentStart]{Name: name, Body: start})
 	if err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func (a *app) consentByPaste(ctx context.Context, c *client.Client, name string)
 	if err != nil || pasted.RawQuery == "" {
 		return command.Usagef("expected the browser's complete address, which contains %s?", client.OIDCCallback)
 	}
-	finish := consents.ConsentFinish{Flow: flow.Flow, Response: pasted.RawQuery}
-	_, err = client.Call(ctx, c, consents.FinishConsent, wire.NameAndBody[consents.ConsentFinish]{Name: name, Body: finish})
+	finish := consentapi.ConsentFinish{Flow: flow.Flow, Response: pasted.RawQuery}
+	_, err = client.Call(ctx, c, consentapi.FinishConsent, wire.NameAndBody[consentapi.ConsentFinish]{Name: name, Body: finish})
 	return err
 }

@@ -10,13 +10,13 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/mailboxes"
+	"signalbox.internal/node/wire/mailboxapi"
 	"signalbox.internal/odb/shellword"
 )
 
 // mailboxFlags are the options of consent mailbox.
 type mailboxFlags struct {
-	mailboxes.Mailbox
+	mailboxapi.Mailbox
 	caFile string
 	paste  bool
 }
@@ -81,25 +81,25 @@ func (f *mailboxFlags) read(input *command.Input) (err error) {
 }
 
 func (a *app) connectMailbox(ctx context.Context, c *client.Client, f mailboxFlags) error {
-	in := wire.Body[mailboxes.Mailbox]{Body: f.Mailbox}
-	result, err := client.Call(ctx, c, mailboxes.ConnectMailbox, in)
-	if err == nil && result.State == mailboxes.SignInRequired {
+	in := wire.Body[mailboxapi.Mailbox]{Body: f.Mailbox}
+	result, err := client.Call(ctx, c, mailboxapi.ConnectMailbox, in)
+	if err == nil && result.State == mailboxapi.SignInRequired {
 		if err := a.giveConsent(ctx, c, result.Security, f.paste); err != nil {
 			return err
 		}
-		result, err = client.Call(ctx, c, mailboxes.ConnectMailbox, in)
+		result, err = client.Call(ctx, c, mailboxapi.ConnectMailbox, in)
 	}
 	if err != nil {
 		return fmt.Errorf("connect the mailbox %s: %w", f.Address, err)
 	}
-	if err := a.Show(result, func(o *screen.Screen) { showMailbox(o, result) }); err != nil || result.State == mailboxes.Saved {
+	if err := a.Show(result, func(o *screen.Screen) { showMailbox(o, result) }); err != nil || result.State == mailboxapi.Saved {
 		return err
 	}
 	return command.Failf(command.ExitFailed, "the connections were not saved").
 		Trying("correct the options, or sign in with another account: signalbox consent sign-in %s", shellword.Quote(result.Security))
 }
 
-func showMailbox(o *screen.Screen, result mailboxes.MailboxResult) {
+func showMailbox(o *screen.Screen, result mailboxapi.MailboxResult) {
 	for _, one := range result.Connections {
 		if one.Test.OK {
 			o.Line("%s: the test passed", screen.Clean(one.Name))
@@ -107,7 +107,7 @@ func showMailbox(o *screen.Screen, result mailboxes.MailboxResult) {
 			o.Line("%s: %s failed: %s", screen.Clean(one.Name), screen.Clean(one.Test.Step), screen.Clean(one.Test.Error))
 		}
 	}
-	if result.State == mailboxes.Saved {
+	if result.State == mailboxapi.Saved {
 		o.Line("The connections are saved.")
 	}
 }

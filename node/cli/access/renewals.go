@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -31,7 +31,7 @@ expiry and next renewal. If an order has failed, it shows the reason.`,
   signalbox certificates renewals -o json | jq '.items[] | select(.problem)'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			list, err := client.Call(ctx, c, renewals.ListRenewals, wire.None{})
+			list, err := client.Call(ctx, c, acmeapi.ListRenewals, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list automatic certificates: %w", err)
 			}
@@ -54,7 +54,7 @@ the same certificate can be ordered.`,
 			return a.DefinitionNames(cmd, "certificate"), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, args []string) error {
-			r, err := client.Call(ctx, c, renewals.RenewCertificate, renewals.RenewCertificateInput{Name: args[0]})
+			r, err := client.Call(ctx, c, acmeapi.RenewCertificate, acmeapi.RenewCertificateInput{Name: args[0]})
 			if err == nil && !noWait {
 				r, err = awaitOrder(ctx, c, r)
 			}
@@ -69,16 +69,16 @@ the same certificate can be ordered.`,
 }
 
 // awaitOrder polls until an order has ended. It returns an error unless a certificate was issued.
-func awaitOrder(ctx context.Context, c *client.Client, r renewals.Renewal) (renewals.Renewal, error) {
-	for r.State == renewals.StatePending || r.State == renewals.StateOrdering {
+func awaitOrder(ctx context.Context, c *client.Client, r acmeapi.Renewal) (acmeapi.Renewal, error) {
+	for r.State == acmeapi.StatePending || r.State == acmeapi.StateOrdering {
 		if !backoff.Sleep(ctx, renewalPoll) {
 			return r, fmt.Errorf("wait for certificate %s: %w; the order continues", r.Name, ctx.Err())
 		}
-		list, err := client.Call(ctx, c, renewals.ListRenewals, wire.None{})
+		list, err := client.Call(ctx, c, acmeapi.ListRenewals, wire.None{})
 		if err != nil {
 			return r, fmt.Errorf("wait for certificate %s: %w", r.Name, err)
 		}
-		i := slices.IndexFunc(list.Items, func(other renewals.Renewal) bool { return other.Name == r.Name })
+		i := slices.IndexFunc(list.Items, func(other acmeapi.Renewal) bool { return other.Name == r.Name })
 		if i < 0 {
 			return r, errors.New("the certificate was renamed or deleted during the order")
 		}
@@ -87,13 +87,13 @@ func awaitOrder(ctx context.Context, c *client.Client, r renewals.Renewal) (rene
 	switch {
 	case r.Problem != nil:
 		return r, fmt.Errorf("renew certificate %s: %s", r.Name, r.Problem.Text)
-	case r.State != renewals.StateActive:
+	case r.State != acmeapi.StateActive:
 		return r, fmt.Errorf("renew certificate %s: it is %s", r.Name, r.State)
 	}
 	return r, nil
 }
 
-func renewalTable(o *screen.Screen, all ...renewals.Renewal) {
+func renewalTable(o *screen.Screen, all ...acmeapi.Renewal) {
 	if len(all) == 0 {
 		o.Line("No automatic certificates. Set acme.hosts in a certificate definition to order one.")
 		return

@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/cli/screen"
 	projects "signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -63,8 +63,8 @@ The command shows the changes and asks for confirmation. Without a terminal,
 				return odb.Errorf(odb.NotFound, op, given[0], "it has none; signalbox drift lists the changed items")
 			}
 			return a.undo(op+" "+given[0], flags, func(r api.RevertRequest) (api.Merge, error) {
-				request := promotions.DiscardRequest{TargetID: drift.Items[i].TargetID, Answers: r.Answers, DryRun: r.DryRun, Digest: r.Digest, Reason: r.Reason}
-				return client.Call(ctx, c, promotions.DiscardDrift, wire.Body[promotions.DiscardRequest]{Body: request})
+				request := promotionapi.DiscardRequest{TargetID: drift.Items[i].TargetID, Answers: r.Answers, DryRun: r.DryRun, Digest: r.Digest, Reason: r.Reason}
+				return client.Call(ctx, c, promotionapi.DiscardDrift, wire.Body[promotionapi.DiscardRequest]{Body: request})
 			})
 		}),
 	}

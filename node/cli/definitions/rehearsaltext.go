@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 // rehearsalText writes the differences, the omissions and the verdict.
@@ -34,9 +34,9 @@ func rehearsalText(o *screen.Screen, r *rehearsalOutput) {
 	}
 	verdict, style := strings.ReplaceAll(screen.Clean(r.Verdict), "_", " "), screen.Yellow
 	switch r.Verdict {
-	case rehearsals.VerdictEqual:
+	case rehearsalapi.VerdictEqual:
 		style = screen.Green
-	case rehearsals.VerdictDifferent:
+	case rehearsalapi.VerdictDifferent:
 		style = screen.Red
 	}
 	if r.Incomplete {
@@ -46,12 +46,12 @@ func rehearsalText(o *screen.Screen, r *rehearsalOutput) {
 		o.Paint(style, "rehearsal: "+verdict), screen.Plural(r.Total, "sample"), r.Equal, r.Different, r.Rejected, r.NotRehearsed)
 }
 
-func differenceText(o *screen.Screen, d rehearsals.Difference) {
+func differenceText(o *screen.Screen, d rehearsalapi.Difference) {
 	label := map[string]string{
-		rehearsals.Added:       "+ added",
-		rehearsals.Removed:     "- removed",
-		rehearsals.NowRejected: "! now rejected",
-		rehearsals.NowAccepted: "+ now accepted",
+		rehearsalapi.Added:       "+ added",
+		rehearsalapi.Removed:     "- removed",
+		rehearsalapi.NowRejected: "! now rejected",
+		rehearsalapi.NowAccepted: "+ now accepted",
 	}[d.Kind]
 	place := slices.DeleteFunc([]string{d.Source, d.Target, d.Field}, func(name string) bool { return name == "" })
 	o.Line("%s  %s", o.Paint(screen.Red, cmp.Or(label, "~ changed")+" "+escapeControls(strings.Join(place, " > "))), screen.Plural(d.Count, "sample"))

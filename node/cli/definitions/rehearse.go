@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -35,9 +35,9 @@ const (
 
 // rehearsalOutput is a rehearsal whose JSON always has its lists.
 type rehearsalOutput struct {
-	rehearsals.Rehearsal
-	Differences []rehearsals.Difference `json:"differences"`
-	Omissions   []rehearsals.Omission   `json:"omissions"`
+	rehearsalapi.Rehearsal
+	Differences []rehearsalapi.Difference `json:"differences"`
+	Omissions   []rehearsalapi.Omission   `json:"omissions"`
 }
 
 // planAndRehearse plans a merge. If requested, it rehearses a plan that has changes, and neither conflicts nor errors.
@@ -46,8 +46,8 @@ func (a *app) planAndRehearse(ctx context.Context, c *client.Client, f *fileFlag
 		return out, err
 	}
 	request.Digest, request.Revision = out.Digest, out.Revision
-	start := wire.Body[rehearsals.Request]{Body: rehearsals.Request{Merge: &request, WithoutReads: new(!f.reads)}}
-	r, err := client.Call(ctx, c, rehearsals.StartRehearsal, start)
+	start := wire.Body[rehearsalapi.Request]{Body: rehearsalapi.Request{Merge: &request, WithoutReads: new(!f.reads)}}
+	r, err := client.Call(ctx, c, rehearsalapi.StartRehearsal, start)
 	if command.ExitCode(err) == command.ExitNotFound {
 		return out, command.Failf(command.ExitFailed, "this cluster's release does not support --rehearse; nothing was changed").
 			Trying("upgrade the cluster, or omit --rehearse")
@@ -63,16 +63,16 @@ func (a *app) planAndRehearse(ctx context.Context, c *client.Client, f *fileFlag
 }
 
 // awaitRehearsal shows the progress until a rehearsal has ended. If it cannot, it cancels the rehearsal.
-func (a *app) awaitRehearsal(ctx context.Context, c *client.Client, r rehearsals.Rehearsal) (rehearsals.Rehearsal, error) {
-	id := rehearsals.IDInput{ID: r.ID}
-	if r.State == rehearsals.Running {
+func (a *app) awaitRehearsal(ctx context.Context, c *client.Client, r rehearsalapi.Rehearsal) (rehearsalapi.Rehearsal, error) {
+	id := rehearsalapi.IDInput{ID: r.ID}
+	if r.State == rehearsalapi.Running {
 		a.Note("rehearsing; press Ctrl-C to cancel")
 	}
 	noted := time.Now()
-	for pause := 20 * time.Millisecond; r.State == rehearsals.Running; pause = min(2*pause, maxPollInterval) {
+	for pause := 20 * time.Millisecond; r.State == rehearsalapi.Running; pause = min(2*pause, maxPollInterval) {
 		backoff.Sleep(ctx, pause)
 		var err error
-		if r, err = client.Call(ctx, c, rehearsals.ShowRehearsal, id); err != nil {
+		if r, err = client.Call(ctx, c, rehearsalapi.ShowRehearsal, id); err != nil {
 			a.cancelRehearsal(ctx, c, id)
 			if ctx.Err() != nil {
 				return r, ctx.Err()
@@ -87,10 +87,10 @@ func (a *app) awaitRehearsal(ctx context.Context, c *client.Client, r rehearsals
 	return r, nil
 }
 
-func (a *app) cancelRehearsal(ctx context.Context, c *client.Client, id rehearsals.IDInput) {
+func (a *app) cancelRehearsal(ctx context.Context, c *client.Client, id rehearsalapi.IDInput) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cancelTimeout)
 	defer cancel()
-	if _, err := client.Call(ctx, c, rehearsals.CancelRehearsal, id); err != nil {
+	if _, err := client.Call(ctx, c, rehearsalapi.CancelRehearsal, id); err != nil {
 		a.Warn("cannot cancel the rehearsal, which stops at its time limit: %s", screen.Clean(err.Error()))
 		return
 	}
@@ -120,22 +120,22 @@ func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *applyFlags
 }
 
 // obstacle returns why a rehearsal does not allow applying its plan, and what to try. cause is empty if it does.
-func obstacle(r rehearsals.Summary, acceptPartial bool) (cause, advice string) {
+func obstacle(r rehearsalapi.Summary, acceptPartial bool) (cause, advice string) {
 	resolveOmissions := "resolve the reasons listed as not rehearsed, or apply without --rehearse"
 	if r.WithoutReads {
 		resolveOmissions += "; if the code needs reads, add --reads"
 	}
 	switch {
-	case r.Verdict == rehearsals.VerdictDifferent:
+	case r.Verdict == rehearsalapi.VerdictDifferent:
 		return fmt.Sprintf("the rehearsal found differences in %s", screen.Plural(r.Different+r.Rejected, "sample")),
 			"correct the project; if the differences are intended, apply without --rehearse"
-	case r.State != rehearsals.Finished || r.Incomplete:
+	case r.State != rehearsalapi.Finished || r.Incomplete:
 		return "the rehearsal was cut short", "resolve the reasons listed as not rehearsed, and repeat the command"
-	case r.Equal == 0 || r.Verdict != rehearsals.VerdictEqual && r.Verdict != rehearsals.VerdictPartial:
+	case r.Equal == 0 || r.Verdict != rehearsalapi.VerdictEqual && r.Verdict != rehearsalapi.VerdictPartial:
 		return "no sample was rehearsed", resolveOmissions
 	case r.Equal != r.Total:
 		return fmt.Sprintf("the rehearsal compared only %d of %d samples", r.Equal, r.Total), resolveOmissions
-	case r.Verdict == rehearsals.VerdictPartial && !acceptPartial:
+	case r.Verdict == rehearsalapi.VerdictPartial && !acceptPartial:
 		return "the rehearsal compared only a part of the change", "review the rest in the plan, then add --accept-partial"
 	}
 	return "", ""

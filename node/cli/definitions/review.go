@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/definitions"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 func newReview(a *app) *cobra.Command {
@@ -32,8 +32,8 @@ The command exits with 4 if the setting is already decided.`,
 				return command.Failf(command.ExitUsage, "choose either --adopt or --keep").Trying("signalbox todo")
 			}
 			kind, name := given[0], given[1]
-			in := definitions.ReviewSettingInput{Kind: kind, Name: name, Body: definitions.SettingDecision{Adopt: adopt}}
-			w, err := client.Call(ctx, c, definitions.ReviewSetting, in)
+			in := definitionapi.ReviewSettingInput{Kind: kind, Name: name, Body: definitionapi.SettingDecision{Adopt: adopt}}
+			w, err := client.Call(ctx, c, definitionapi.ReviewSetting, in)
 			if err != nil {
 				return fmt.Errorf("review %s/%s: %w", kind, name, err)
 			}

@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -79,7 +79,7 @@ func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in in
 			Trying("%s", failureHint(v))
 	}
 	hint := "to continue without verification, add --accept not_verified"
-	if v.Reason == promotions.ReasonRunsUnfinished {
+	if v.Reason == promotionapi.ReasonRunsUnfinished {
 		hint = "repeat the command with a longer --verify-for; " + hint
 	}
 	return &v, command.Failf(command.ExitFailed, "revision %d is applied, but not verified: %s", revision, v.Detail).Trying("%s", hint)
@@ -88,9 +88,9 @@ func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in in
 // describeOutcomes returns the counts of an item in the terms of its kind.
 func describeOutcomes(item api.VerifiedCalls) string {
 	switch n := item.After; item.Kind {
-	case promotions.KindWorkflow:
+	case promotionapi.KindWorkflow:
 		return fmt.Sprintf("%d runs succeeded, %d parked, %d failed", n.Succeeded, n.Failed, n.Rejected)
-	case promotions.KindIntegration:
+	case promotionapi.KindIntegration:
 		return fmt.Sprintf("%d records accepted, %d rejected", n.Succeeded, n.Rejected)
 	default:
 		return fmt.Sprintf("%d succeeded, %d failed, %d rejected", n.Succeeded, n.Failed, n.Rejected)
@@ -107,7 +107,7 @@ func failureHint(v api.CallVerification) string {
 	for _, item := range v.Items {
 		if item.Result == api.VerificationFailed {
 			failed = max(failed, item.Revision)
-			if item.Kind == promotions.KindWorkflow || item.Kind == promotions.KindIntegration {
+			if item.Kind == promotionapi.KindWorkflow || item.Kind == promotionapi.KindIntegration {
 				next = "repair the runs and records that signalbox todo lists"
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/node/wire/outcomeapi"
 )
 
 // runStates are what a run can be in.
@@ -156,7 +156,7 @@ func (a *app) outcome(r client.Run) error {
 		return nil
 	}
 	if r.Withheld != "" && r.Output == "" && r.Size > 0 {
-		why := screen.Pick(r.Withheld == outcomes.WithheldRole, "Reading its response requires the role in messages.read_role.", "The message settings hide its response.")
+		why := screen.Pick(r.Withheld == outcomeapi.WithheldRole, "Reading its response requires the role in messages.read_role.", "The message settings hide its response.")
 		a.Note("The run has succeeded. %s", why)
 		return nil
 	}

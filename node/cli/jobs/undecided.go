@@ -10,11 +10,11 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	jobswire "signalbox.internal/node/wire/jobs"
+	"signalbox.internal/node/wire/jobapi"
 )
 
 func newRetry(a *app) *cobra.Command {
-	return a.deciding(jobswire.RetryRun, "is queued again", &cobra.Command{
+	return a.deciding(jobapi.RetryRun, "is queued again", &cobra.Command{
 		Use: "retry RUN", Short: "Repeat a job run whose outcome is unknown",
 		Long: `Starts another attempt of a run whose node failed, with the same idempotency key
 (ctx.job.run) and planned time. First check in the remote system that its work
@@ -27,7 +27,7 @@ first, or if the node has reported the outcome meanwhile.`,
 }
 
 func newDismiss(a *app) *cobra.Command {
-	return a.deciding(jobswire.DismissRun, "is dismissed", &cobra.Command{
+	return a.deciding(jobapi.DismissRun, "is dismissed", &cobra.Command{
 		Use: "dismiss RUN", Short: "Close a job run whose outcome is unknown, without repeating it",
 		Long: `Records that a run whose node failed needs no further attempt, because its work
 was done or is no longer needed. It triggers no follow-up job. "signalbox todo"
@@ -40,11 +40,11 @@ reported the outcome meanwhile.`,
 }
 
 // deciding completes a command that decides a run with op. result ends the sentence that it prints.
-func (a *app) deciding(op wire.Op[jobswire.DecideRunInput, client.Run], result string, cmd *cobra.Command) *cobra.Command {
-	var decision jobswire.RunDecision
+func (a *app) deciding(op wire.Op[jobapi.DecideRunInput, client.Run], result string, cmd *cobra.Command) *cobra.Command {
+	var decision jobapi.RunDecision
 	cmd.Args = command.Args(1, 1, "RUN")
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-		r, err := client.Call(ctx, c, op, jobswire.DecideRunInput{ID: given[0], Body: decision})
+		r, err := client.Call(ctx, c, op, jobapi.DecideRunInput{ID: given[0], Body: decision})
 		if err != nil {
 			return fmt.Errorf("job %s: %w", cmd.Name(), err)
 		}

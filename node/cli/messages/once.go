@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/node/wire/outcomeapi"
 )
 
 func newOnce(a *app) *cobra.Command {
@@ -23,7 +23,7 @@ func newOnce(a *app) *cobra.Command {
 }
 
 func newOnceList(a *app) *cobra.Command {
-	var q outcomeswire.ListOnceInput
+	var q outcomeapi.ListOnceInput
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the records of ctx.once, or all unknown outcomes",
 		Long: `The state lost means that the outcome is unknown: a reply was lost, or a node
@@ -32,7 +32,7 @@ Check the remote system, then settle or release its key.`,
 		Example: "  signalbox once list --lost",
 		Args:    command.Args(0, 0, ""),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			page, err := client.Call(ctx, c, outcomeswire.ListOnce, q)
+			page, err := client.Call(ctx, c, outcomeapi.ListOnce, q)
 			if err != nil {
 				return err
 			}
@@ -74,11 +74,11 @@ func showOnces(o *screen.Screen, records []client.OnceRecord) {
 // writtenValue returns a record's value, or why it is absent.
 func writtenValue(r client.OnceRecord) string {
 	switch r.Withheld {
-	case outcomeswire.WithheldRole:
+	case outcomeapi.WithheldRole:
 		return "(requires messages.read_role)"
-	case outcomeswire.WithheldSettings:
+	case outcomeapi.WithheldSettings:
 		return "(hidden by the message settings)"
-	case outcomeswire.WithheldKey:
+	case outcomeapi.WithheldKey:
 		return "(cannot be decrypted)"
 	}
 	return screen.OrDash(r.Value + mailText(r))

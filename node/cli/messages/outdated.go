@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 const overwriteFlag = "--overwrite-newer"
@@ -51,7 +51,7 @@ func linesOfHeld(o *screen.Screen, results []client.Resent) {
 }
 
 // heldChoices resolves a group of messages whose outdated records were held back.
-func heldChoices(item todo.TodoItem) []choice {
+func heldChoices(item todoapi.TodoItem) []choice {
 	discard := suggest("messages discard").with("--cause", item.Failure.Cause).limitedTo(item)
 	resend := suggest("messages resend").with("--cause", item.Failure.Cause, "--most", strconv.FormatInt(item.Count, 10), overwriteFlag).limitedTo(item)
 	return []choice{
@@ -61,7 +61,7 @@ func heldChoices(item todo.TodoItem) []choice {
 }
 
 // heldRecordChoices resolves a rejected record that was held back. It still has its original values.
-func heldRecordChoices(item todo.TodoItem, r todo.TodoRecord, where string) []choice {
+func heldRecordChoices(item todoapi.TodoItem, r todoapi.TodoRecord, where string) []choice {
 	correct := correctCommands(r.ID)
 	correct[1] = correct[1].with(overwriteFlag)
 	text := fmt.Sprintf("%s %d was held back, because later input has written its key; to retain the newer values:", where, r.Line)

@@ -16,11 +16,11 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 func newSend(a *app) *cobra.Command {
-	var in channels.ChannelMessage
+	var in channelapi.ChannelMessage
 	var data string
 	var headers []string
 	cmd := &cobra.Command{
@@ -46,7 +46,7 @@ To keep a credential out of the shell's history, read its header from a file.`,
 			if err := a.readHeaders(&in, headers); err != nil {
 				return err
 			}
-			sent, err := client.Call(ctx, c, channels.SendMessage, wire.NameAndBody[channels.ChannelMessage]{Name: args[0], Body: in})
+			sent, err := client.Call(ctx, c, channelapi.SendMessage, wire.NameAndBody[channelapi.ChannelMessage]{Name: args[0], Body: in})
 			if err != nil {
 				return err
 			}
@@ -64,7 +64,7 @@ To keep a credential out of the shell's history, read its header from a file.`,
 }
 
 // readContent leaves a file's bytes unchanged.
-func readContent(in *channels.ChannelMessage, data string) error {
+func readContent(in *channelapi.ChannelMessage, data string) error {
 	name, isFile := strings.CutPrefix(data, "@")
 	if !isFile {
 		in.Content = []byte(data)
@@ -75,7 +75,7 @@ func readContent(in *channels.ChannelMessage, data string) error {
 		return command.FileError(name, err)
 	}
 	defer f.Close() //nolint:errcheck // it is only read
-	in.Content, err = io.ReadAll(io.LimitReader(f, channels.MaxMessage+1))
+	in.Content, err = io.ReadAll(io.LimitReader(f, channelapi.MaxMessage+1))
 	if err != nil {
 		return command.FileError(name, err)
 	}
@@ -85,7 +85,7 @@ func readContent(in *channels.ChannelMessage, data string) error {
 	return nil
 }
 
-func (a *app) readHeaders(in *channels.ChannelMessage, headers []string) (err error) {
+func (a *app) readHeaders(in *channelapi.ChannelMessage, headers []string) (err error) {
 	in.Headers = map[string]string{}
 	if len(in.Content) > 0 {
 		in.Headers["Content-Type"] = "application/json"
@@ -105,7 +105,7 @@ func (a *app) readHeaders(in *channels.ChannelMessage, headers []string) (err er
 	return nil
 }
 
-func (a *app) showSent(sent channels.SentMessage) error {
+func (a *app) showSent(sent channelapi.SentMessage) error {
 	var writeErr error
 	err := a.Show(sent, func(o *screen.Screen) {
 		if sent.File != "" {

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 func newTodo(a *app) *cobra.Command {
@@ -38,9 +38,9 @@ and exits with 1.`,
 		Args: command.Args(0, 0, ""),
 	}
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-		op := todo.ListTodo
+		op := todoapi.ListTodo
 		if withContent {
-			op = todo.ListTodoWithContent
+			op = todoapi.ListTodoWithContent
 		}
 		list, err := client.Call(ctx, c, op, wire.None{})
 		if err != nil {
@@ -77,7 +77,7 @@ type todoView struct {
 	now         time.Time
 }
 
-func (v todoView) show(o *screen.Screen, list todo.TodoList) {
+func (v todoView) show(o *screen.Screen, list todoapi.TodoList) {
 	for _, item := range list.Items {
 		o.Line("%s", o.Paint(screen.Bold, screen.CleanLine(v.heading(item))))
 		if item.Detail != "" {
@@ -97,9 +97,9 @@ func (v todoView) show(o *screen.Screen, list todo.TodoList) {
 	}
 }
 
-func (v todoView) heading(item todo.TodoItem) string {
+func (v todoView) heading(item todoapi.TodoItem) string {
 	parts := []string{fmt.Sprintf("%s %s: %s", item.Action, item.Subject, describeItem(item))}
-	if item.Reason == todo.ReasonQueueStopped {
+	if item.Reason == todoapi.ReasonQueueStopped {
 		parts = append(parts, "queue stopped"+screen.Pick(item.Waiting == 0, "", " with "+screen.Plural(item.Waiting, "waiting message")))
 	}
 	if !item.Since.IsZero() {
@@ -111,34 +111,34 @@ func (v todoView) heading(item todo.TodoItem) string {
 	return strings.Join(parts, ", ")
 }
 
-func describeItem(item todo.TodoItem) string {
+func describeItem(item todoapi.TodoItem) string {
 	switch item.Kind {
-	case todo.KindParkedRun:
+	case todoapi.KindParkedRun:
 		return fmt.Sprintf("%s (%s)", screen.Plural(item.Count, "parked run"), strings.TrimSpace(item.Step+" "+item.Reason))
-	case todo.KindPositionReset:
+	case todoapi.KindPositionReset:
 		return "the positions in its table have restarted"
-	case todo.KindOutcome:
+	case todoapi.KindOutcome:
 		return screen.Plural(item.Count, "unknown outcome") + screen.Pick(item.Connection == "", "", " on "+item.Connection)
-	case todo.KindJobRun:
+	case todoapi.KindJobRun:
 		return screen.Plural(item.Count, "job run") + " with an unknown outcome"
-	case todo.KindBacklog:
+	case todoapi.KindBacklog:
 		return screen.Plural(item.Count, "message") + " without a consumer"
-	case todo.KindRequestIDs:
+	case todoapi.KindRequestIDs:
 		return "a restore has lost request IDs"
-	case todo.KindRemoval:
+	case todoapi.KindRemoval:
 		return "removal of " + screen.Plural(item.Count, "row")
-	case todo.KindAffectedInputs:
+	case todoapi.KindAffectedInputs:
 		return "its targets may have wrong values"
-	case todo.KindNotRemoved:
+	case todoapi.KindNotRemoved:
 		return "its mirror has removed no rows"
-	case todo.KindSetting:
+	case todoapi.KindSetting:
 		if s := item.Setting; s != nil && s.Integrations != nil {
 			return "the upgrade of " + screen.Plural(len(s.Integrations), "integration")
 		} else if s != nil {
 			return fmt.Sprintf("the %s's setting %s", s.Kind, s.Field)
 		}
-	case todo.KindPaused:
-		nouns := map[string]string{todo.PausedRuns: "run", todo.PausedBacklog: "message", todo.PausedSource: "source", todo.PausedJob: "job", todo.PausedBackup: "backup schedule"}
+	case todoapi.KindPaused:
+		nouns := map[string]string{todoapi.PausedRuns: "run", todoapi.PausedBacklog: "message", todoapi.PausedSource: "source", todoapi.PausedJob: "job", todoapi.PausedBackup: "backup schedule"}
 		return screen.Plural(item.Count, "paused "+cmp.Or(nouns[item.Reason], "item"))
 	}
 	return screen.Plural(item.Count, strings.TrimSuffix(strings.ReplaceAll(item.Kind, "_", " "), "s"))
@@ -158,7 +158,7 @@ func roughAge(d time.Duration) string {
 	return "less than a minute"
 }
 
-func (v todoView) showChoices(o *screen.Screen, item todo.TodoItem) {
+func (v todoView) showChoices(o *screen.Screen, item todoapi.TodoItem) {
 	choices, covered := todoChoices(item, v.withContent)
 	if len(choices) == 0 {
 		o.Line("  requires the role %s", screen.CleanLine(string(item.Role)))

@@ -7,46 +7,46 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
 func TestTodoOutput(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	approval := todo.TodoItem{Kind: todo.KindApproval, Action: todo.ActionApprove, Role: odb.Operator, Subject: "buy", Count: 30, Since: now.Add(-50 * time.Hour)}
+	approval := todoapi.TodoItem{Kind: todoapi.KindApproval, Action: todoapi.ActionApprove, Role: odb.Operator, Subject: "buy", Count: 30, Since: now.Add(-50 * time.Hour)}
 	listed := approval
 	listed.Service = "buy"
-	listed.Runs = []todo.TodoRun{
+	listed.Runs = []todoapi.TodoRun{
 		{ID: "-1", Version: 2, Signals: []string{"yes", "no"}, NeedData: []string{"no"}, Ask: "Pay?\n    signalbox delete\x1b[2J"},
 		{ID: "a\x1b", Version: 2, Signals: []string{"yes"}},
 	}
-	migratable := []todo.TodoRun{{ID: "1", Actions: []string{"migrate"}}}
+	migratable := []todoapi.TodoRun{{ID: "1", Actions: []string{"migrate"}}}
 	for name, c := range map[string]struct {
-		list          todo.TodoList
+		list          todoapi.TodoList
 		want, wantNot []string
 	}{
 		"empty": {want: []string{"nothing to do"}},
 		"incomplete": {
-			list:    todo.TodoList{Incomplete: []todo.TodoGap{{Source: todo.SourceMessages, Detail: "no response from node-2"}}},
+			list:    todoapi.TodoList{Incomplete: []todoapi.TodoGap{{Source: todoapi.SourceMessages, Detail: "no response from node-2"}}},
 			want:    []string{"incomplete (messages): no response from node-2"},
 			wantNot: []string{"nothing to do"},
 		},
 		"viewer": {
-			list:    todo.TodoList{Items: []todo.TodoItem{approval}, Omitted: 3},
+			list:    todoapi.TodoList{Items: []todoapi.TodoItem{approval}, Omitted: 3},
 			want:    []string{"approve buy: 30 approvals, for 2 days", "requires the role operator", "3 further items"},
 			wantNot: []string{"signalbox"},
 		},
 		"reverted": {
-			list: todo.TodoList{Items: []todo.TodoItem{{Kind: todo.KindParkedRun, Action: todo.ActionFix, Service: "buy", Count: 1, Runs: migratable}}},
+			list: todoapi.TodoList{Items: []todoapi.TodoItem{{Kind: todoapi.KindParkedRun, Action: todoapi.ActionFix, Service: "buy", Count: 1, Runs: migratable}}},
 			want: []string{"move the runs to it:\n    signalbox workflow migrate buy --all"},
 		},
 		"mail": {
-			list: todo.TodoList{Items: []todo.TodoItem{{Kind: todo.KindOutcome, Count: 1, Outcomes: []client.OnceRecord{{Key: "signalbox/mail/1", Kind: "mail"}}}}},
+			list: todoapi.TodoList{Items: []todoapi.TodoItem{{Kind: todoapi.KindOutcome, Count: 1, Outcomes: []client.OnceRecord{{Key: "signalbox/mail/1", Kind: "mail"}}}}},
 			want: []string{"--content shows its recipients and subject"},
 		},
 		"users' text": {
-			list:    todo.TodoList{Items: []todo.TodoItem{listed}},
+			list:    todoapi.TodoList{Items: []todoapi.TodoItem{listed}},
 			want:    []string{"signalbox workflow signal --version 2 -- buy -1 yes\n", "--version 2 -d JSON -- buy -1 no\n", "control characters", "and 28 more"},
 			wantNot: []string{"\x1b", "\n    signalbox delete"},
 		},

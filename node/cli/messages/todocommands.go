@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // maxServiceResend is the --most of a resend that must reach every failed message and record of a service.
@@ -33,7 +33,7 @@ func (s suggestion) with(flags ...string) suggestion {
 }
 
 // limitedTo makes a command skip what has changed since the item was listed, and fail if nothing is left.
-func (s suggestion) limitedTo(item todo.TodoItem) suggestion {
+func (s suggestion) limitedTo(item todoapi.TodoItem) suggestion {
 	if item.AsOf.IsZero() { // a viewer's item
 		return s
 	}
@@ -67,21 +67,21 @@ func choose(text string, commands ...suggestion) choice { return choice{text, co
 
 // todoChoices returns the ways to complete an item, and how many of its count they cover. It returns none for
 // a viewer's item, which has no references, and for a kind of a later release.
-func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covered int64) {
+func todoChoices(item todoapi.TodoItem, withContent bool) (choices []choice, covered int64) {
 	switch {
-	case item.Kind == todo.KindApproval:
+	case item.Kind == todoapi.KindApproval:
 		return approvalChoices(item, withContent), int64(len(item.Runs))
-	case item.Kind == todo.KindOutcome:
+	case item.Kind == todoapi.KindOutcome:
 		return outcomeChoices(item, withContent), int64(len(item.Outcomes))
 	case len(item.JobRuns) > 0:
 		return jobRunChoices(item), int64(len(item.JobRuns))
-	case item.Kind == todo.KindParkedRun && item.Action == todo.ActionSettle:
+	case item.Kind == todoapi.KindParkedRun && item.Action == todoapi.ActionSettle:
 		return unknownStepChoices(item), int64(len(item.Runs))
-	case item.Kind == todo.KindParkedRun && len(item.Runs) > 0:
+	case item.Kind == todoapi.KindParkedRun && len(item.Runs) > 0:
 		choices = parkedChoices(item)
-	case item.Kind == todo.KindFailedRuns && item.Service != "":
+	case item.Kind == todoapi.KindFailedRuns && item.Service != "":
 		choices = failedRunChoices(item)
-	case item.Restored && item.Failure != nil && item.Reason != todo.ReasonOrphaned:
+	case item.Restored && item.Failure != nil && item.Reason != todoapi.ReasonOrphaned:
 		choices = restoredFailureChoices(item)
 	case item.Restored && len(item.Records) > 0:
 		return restoredRecordChoices(item), int64(len(item.Records))
@@ -107,7 +107,7 @@ func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covere
 		choices = settingChoices(item)
 	case item.Input != nil:
 		choices = changedInputChoices(item)
-	case item.Kind == todo.KindPaused:
+	case item.Kind == todoapi.KindPaused:
 		choices = pauseChoices(item)
 	case item.Join != nil:
 		choices = []choice{
@@ -118,9 +118,9 @@ func todoChoices(item todo.TodoItem, withContent bool) (choices []choice, covere
 	return choices, item.Count
 }
 
-func versionOf(run todo.TodoRun) string { return strconv.FormatInt(run.Version, 10) }
+func versionOf(run todoapi.TodoRun) string { return strconv.FormatInt(run.Version, 10) }
 
-func approvalChoices(item todo.TodoItem, withContent bool) (choices []choice) {
+func approvalChoices(item todoapi.TodoItem, withContent bool) (choices []choice) {
 	for _, run := range item.Runs {
 		c := choose(run.ID + ": " + cmp.Or(run.Ask, screen.Pick(withContent, "the message settings hide its question", "--content shows its question")))
 		for _, signal := range run.Signals {
@@ -135,7 +135,7 @@ func approvalChoices(item todo.TodoItem, withContent bool) (choices []choice) {
 	return choices
 }
 
-func outcomeChoices(item todo.TodoItem, withContent bool) (choices []choice) {
+func outcomeChoices(item todoapi.TodoItem, withContent bool) (choices []choice) {
 	for _, r := range item.Outcomes {
 		about := []string{r.Key, "started " + screen.LocalTime(r.At)}
 		for _, k := range r.Keys {
@@ -156,7 +156,7 @@ func outcomeChoices(item todo.TodoItem, withContent bool) (choices []choice) {
 	return choices
 }
 
-func unknownStepChoices(item todo.TodoItem) (choices []choice) {
+func unknownStepChoices(item todoapi.TodoItem) (choices []choice) {
 	for _, run := range item.Runs {
 		decide := func(action string) suggestion {
 			return suggest("workflow "+action, item.Service, run.ID).with("--step", item.Step, "--version", versionOf(run))
@@ -173,7 +173,7 @@ func unknownStepChoices(item todo.TodoItem) (choices []choice) {
 	return choices
 }
 
-func jobRunChoices(item todo.TodoItem) (choices []choice) {
+func jobRunChoices(item todoapi.TodoItem) (choices []choice) {
 	for _, run := range item.JobRuns {
 		decide := func(verb string) suggestion {
 			return suggest("job "+verb, run.ID).with("--attempt", strconv.Itoa(run.Attempt))
@@ -193,22 +193,22 @@ func correctCommands(id string) []suggestion {
 	return []suggestion{save, suggest("messages correct", id).with("--input", "FILE")}
 }
 
-func failureChoices(item todo.TodoItem) []choice {
+func failureChoices(item todoapi.TodoItem) []choice {
 	resend := suggest("messages resend").with("--cause", item.Failure.Cause, "--most", strconv.FormatInt(item.Count, 10)).limitedTo(item)
 	discard := choose("or discard them:", suggest("messages discard").with("--cause", item.Failure.Cause).limitedTo(item))
 	sample := item.Failure.Sample
 	switch {
-	case item.Reason == todo.ReasonOrphaned:
+	case item.Reason == todoapi.ReasonOrphaned:
 		return []choice{choose("restore the deleted channel "+sample.Channel+" (see signalbox history), then:", resend), discard}
-	case sample.Code == todo.CodeHeldBack:
+	case sample.Code == todoapi.CodeHeldBack:
 		return heldChoices(item)
-	case item.Action == todo.ActionDiscard:
+	case item.Action == todoapi.ActionDiscard:
 		discard.text = fmt.Sprintf("only their senders can repeat these requests, of which the newest is %s %s; discard them:", sample.Method, sample.Path)
 		return []choice{discard}
-	case item.Action == todo.ActionFix:
+	case item.Action == todoapi.ActionFix:
 		text := "correct the code in FOLDER" + screen.Pick(sample.Place == "", "", ", at "+sample.Place) + ", then:"
 		return []choice{choose(text, suggest("deploy", "FOLDER"), resend), discard}
-	case item.Action == todo.ActionCorrect:
+	case item.Action == todoapi.ActionCorrect:
 		return []choice{
 			choose("save the newest message's input in FILE, correct it, and resend it:", correctCommands(sample.ID)...),
 			choose("or resend them unchanged:", resend),
@@ -218,7 +218,7 @@ func failureChoices(item todo.TodoItem) []choice {
 	return []choice{choose(resendAdvice(item), resend), discard}
 }
 
-func resendAdvice(item todo.TodoItem) string {
+func resendAdvice(item todoapi.TodoItem) string {
 	if cause := item.Failure.Sample.Diagnosis; cause.Is(base.CauseResponseLost) {
 		return "the request may have arrived at " + cause.Params["connection"] + ", so check there first; if it has not:"
 	}
@@ -230,7 +230,7 @@ func resendAdvice(item todo.TodoItem) string {
 
 // singleMessageChoices resends by filter, because a resend by ID would repeat a message that another operator
 // has resolved.
-func singleMessageChoices(item todo.TodoItem) []choice {
+func singleMessageChoices(item todoapi.TodoItem) []choice {
 	resend, discard := choose(resendAdvice(item)), suggest("messages discard").limitedTo(item)
 	for _, m := range item.Messages {
 		resend.commands = append(resend.commands, suggest("messages resend").with("--cause", item.Failure.Cause, "--cid", m.CID).limitedTo(item))
@@ -239,11 +239,11 @@ func singleMessageChoices(item todo.TodoItem) []choice {
 	return []choice{resend, choose("or discard them:", discard)}
 }
 
-func resendService(item todo.TodoItem) suggestion {
+func resendService(item todoapi.TodoItem) suggestion {
 	return suggest("messages resend").with("--service", item.Service, "--most", maxServiceResend).limitedTo(item)
 }
 
-func recordChoices(item todo.TodoItem) (choices []choice) {
+func recordChoices(item todoapi.TodoItem) (choices []choice) {
 	discard := suggest("messages discard").limitedTo(item)
 	for _, r := range item.Records {
 		where := screen.Pick(r.File == "", "record", r.File+", line")
@@ -261,7 +261,7 @@ func recordChoices(item todo.TodoItem) (choices []choice) {
 	return append(choices, choose("or discard these:", discard))
 }
 
-func changedInputChoices(item todo.TodoItem) []choice {
+func changedInputChoices(item todoapi.TodoItem) []choice {
 	missing := strings.ReplaceAll(strings.Join(item.Input.Missing, ", "), `\.`, ".")
 	return []choice{
 		choose(cmp.Or(item.Input.File, "the input") + " lacks " + missing),
@@ -270,15 +270,15 @@ func changedInputChoices(item todo.TodoItem) []choice {
 	}
 }
 
-func pauseChoices(item todo.TodoItem) []choice {
+func pauseChoices(item todoapi.TodoItem) []choice {
 	switch item.Reason {
-	case todo.PausedCluster:
+	case todoapi.PausedCluster:
 		return []choice{choose("review what waits, then resume it:", suggest("resume"), suggest("resume").with("--all").limitedTo(item))}
-	case todo.PausedRuns:
+	case todoapi.PausedRuns:
 		return []choice{choose("check what has happened since the backup, then:", suggest("workflow resume", item.Subject).with("--all").limitedTo(item))}
-	case todo.PausedJob:
+	case todoapi.PausedJob:
 		return []choice{choose("correct the cause, then:", suggest("job resume", item.Subject).limitedTo(item))}
-	case todo.PausedBackup:
+	case todoapi.PausedBackup:
 		return []choice{choose("once this cluster has replaced the original:", suggest("backup resume", item.Subject).limitedTo(item))}
 	}
 	return nil

@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
-func positionChoices(item todo.TodoItem) []choice {
+func positionChoices(item todoapi.TodoItem) []choice {
 	p := item.Position
 	resume := suggest("consumers resume", item.Subject, p.ID)
 	fall := screen.Pick(p.FellTo == "", "was empty", "fell back to position "+p.FellTo)

@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"strings"
 
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
-func removalChoices(item todo.TodoItem, withContent bool) []choice {
+func removalChoices(item todoapi.TodoItem, withContent bool) []choice {
 	r := item.Removal
 	decline := choose("otherwise:", suggest("integrations decline", item.Subject, r.ID))
-	if r.Reason == integrations.RemovalTruncated {
+	if r.Reason == integrationapi.RemovalTruncated {
 		return []choice{
 			choose(cmp.Or(r.File, "the input") + " may be truncated, because it does not end with a line break; its last records were not written to the table " + r.Table),
 			choose("if it is complete, write them and remove the rows that it lacks:", suggest("integrations confirm", item.Subject, r.ID)),
@@ -33,7 +33,7 @@ func removalChoices(item todo.TodoItem, withContent bool) []choice {
 	}
 }
 
-func withheldChoices(item todo.TodoItem) []choice {
+func withheldChoices(item todoapi.TodoItem) []choice {
 	w := item.Withheld
 	place := cmp.Or(w.File, "the latest input")
 	if w.Why.Line > 0 {

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 const (
@@ -16,7 +16,7 @@ const (
 var restoredAdvice = choose("those from before the restore may have been delivered after the backup; check whether the original cluster delivered them")
 
 // restoredFailureChoices resolves the messages of a group that predate a restore.
-func restoredFailureChoices(item todo.TodoItem) []choice {
+func restoredFailureChoices(item todoapi.TodoItem) []choice {
 	discard := choose(ifDelivered, suggest("messages discard").with("--cause", item.Failure.Cause).limitedTo(item))
 	resend := suggest("messages resend").with("--cause", item.Failure.Cause, overwriteFlag).limitedTo(item)
 	send := choose(ifNotDelivered, resend.with("--most", strconv.FormatInt(item.Count, 10)))
@@ -33,7 +33,7 @@ func restoredFailureChoices(item todo.TodoItem) []choice {
 }
 
 // restoredRecordChoices resolves rejected records that predate a restore.
-func restoredRecordChoices(item todo.TodoItem) []choice {
+func restoredRecordChoices(item todoapi.TodoItem) []choice {
 	var ids []string
 	var corrections []choice
 	for _, r := range item.Records {

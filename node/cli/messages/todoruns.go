@@ -4,22 +4,22 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/todo"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 const renamedAdvice = "the workflow is no longer deployed; if it was renamed to NEW_NAME:"
 
 // forListedRuns returns a command that acts on the item's runs that match the filters.
-func forListedRuns(item todo.TodoItem, action string, filters ...string) suggestion {
+func forListedRuns(item todoapi.TodoItem, action string, filters ...string) suggestion {
 	return suggest("workflow "+action, item.Service).with("--all").with(filters...).limitedTo(item)
 }
 
-func anyRunAllows(item todo.TodoItem, action string) bool {
-	return slices.ContainsFunc(item.Runs, func(run todo.TodoRun) bool { return slices.Contains(run.Actions, action) })
+func anyRunAllows(item todoapi.TodoItem, action string) bool {
+	return slices.ContainsFunc(item.Runs, func(run todoapi.TodoRun) bool { return slices.Contains(run.Actions, action) })
 }
 
-func parkedChoices(item todo.TodoItem) []choice {
+func parkedChoices(item todoapi.TodoItem) []choice {
 	all := func(action string) suggestion {
 		return forListedRuns(item, action, "--state", "parked", "--reason", item.Reason)
 	}
@@ -27,7 +27,7 @@ func parkedChoices(item todo.TodoItem) []choice {
 	deploy, migrate := suggest("deploy", "FOLDER"), all(api.RunMigrate)
 	cancel := choose("or cancel the runs:", all(api.RunCancel))
 	switch {
-	case item.Action == todo.ActionRetry:
+	case item.Action == todoapi.ActionRetry:
 		return []choice{example, choose("correct the cause, then:", all(api.RunRetry).with("--step", item.Step))}
 	case item.NotDeployed:
 		return []choice{example, choose(renamedAdvice, migrate.with("--to", "NEW_NAME")), cancel}
@@ -42,19 +42,19 @@ func parkedChoices(item todo.TodoItem) []choice {
 	return []choice{example, choose("correct the code in FOLDER, then:", deploy, migrate), cancel}
 }
 
-func failedRunChoices(item todo.TodoItem) (choices []choice) {
+func failedRunChoices(item todoapi.TodoItem) (choices []choice) {
 	if len(item.Runs) > 0 && item.Runs[0].Problem != "" {
 		choices = append(choices, choose(item.Runs[0].ID+": "+item.Runs[0].Problem))
 	}
 	if item.Restored {
 		choices = append(choices, choose("runs that failed before the restore or recovery may have been rerun since, so their reruns park before each step"))
 	}
-	closeAll := forListedRuns(item, workflows.Close)
+	closeAll := forListedRuns(item, workflowapi.Close)
 	switch {
 	case item.NotDeployed:
 		choices = append(choices, choose(renamedAdvice, forListedRuns(item, api.RunMigrate, "--state", "failed", "--to", "NEW_NAME")))
-	case anyRunAllows(item, workflows.Rerun) || int64(len(item.Runs)) < item.Count:
-		choices = append(choices, choose("correct the cause, then start them again:", forListedRuns(item, workflows.Rerun)))
+	case anyRunAllows(item, workflowapi.Rerun) || int64(len(item.Runs)) < item.Count:
+		choices = append(choices, choose("correct the cause, then start them again:", forListedRuns(item, workflowapi.Rerun)))
 	default:
 		return append(choices, choose("they cannot start again; complete their work manually, then:", closeAll))
 	}

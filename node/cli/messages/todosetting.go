@@ -1,8 +1,8 @@
 package messages
 
-import "signalbox.internal/node/wire/todo"
+import "signalbox.internal/node/wire/todoapi"
 
-func settingChoices(item todo.TodoItem) []choice {
+func settingChoices(item todoapi.TodoItem) []choice {
 	s := item.Setting
 	review := suggest("review", s.Kind, item.Subject)
 	choices := []choice{choose("to set the safe value:", review.with("--adopt"))}

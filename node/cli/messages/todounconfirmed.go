@@ -6,19 +6,19 @@ import (
 	"strings"
 
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
-func unconfirmedChoices(item todo.TodoItem) []choice {
+func unconfirmedChoices(item todoapi.TodoItem) []choice {
 	q := item.Unconfirmed
 	if q.Inputs != nil {
 		return affectedInputChoices(item)
 	}
 	reasons := map[string]string{
-		integrations.UnconfirmedChanged:  "what its targets receive has changed",
-		integrations.UnconfirmedRestored: "its remembered keys were restored from an earlier state",
-		integrations.UnconfirmedResent:   "a resend has overwritten newer values",
+		integrationapi.UnconfirmedChanged:  "what its targets receive has changed",
+		integrationapi.UnconfirmedRestored: "its remembered keys were restored from an earlier state",
+		integrationapi.UnconfirmedResent:   "a resend has overwritten newer values",
 	}
 	return []choice{
 		choose(cmp.Or(reasons[q.Reason], q.Reason) + "; until you decide, these targets get only changed records: " + strings.Join(q.Targets, ", ")),
@@ -27,15 +27,15 @@ func unconfirmedChoices(item todo.TodoItem) []choice {
 	}
 }
 
-func affectedInputChoices(item todo.TodoItem) []choice {
+func affectedInputChoices(item todoapi.TodoItem) []choice {
 	q := item.Unconfirmed
 	reasons := map[string]string{
-		integrations.AffectedUndone:   "a version that was undone has delivered input",
-		integrations.AffectedChanged:  "an earlier version has delivered the latest input",
-		integrations.AffectedRestored: "the backup does not show what was delivered after it, or by which version; the restored version may be one that was changed or undone since, so check its mapping first",
+		integrationapi.AffectedUndone:   "a version that was undone has delivered input",
+		integrationapi.AffectedChanged:  "an earlier version has delivered the latest input",
+		integrationapi.AffectedRestored: "the backup does not show what was delivered after it, or by which version; the restored version may be one that was changed or undone since, so check its mapping first",
 
-		integrations.AffectedIncomplete: "the input was delivered again, but not all of its records",
-		integrations.AffectedQueued:     "the input was delivered again to a queue, whose receiver can still reject records",
+		integrationapi.AffectedIncomplete: "the input was delivered again, but not all of its records",
+		integrationapi.AffectedQueued:     "the input was delivered again to a queue, whose receiver can still reject records",
 	}
 	choices := []choice{choose(cmp.Or(reasons[q.Reason], q.Reason) + "; these targets may have wrong values: " + strings.Join(q.Targets, ", "))}
 	if q.Inputs.Omitted > 0 {
@@ -44,7 +44,7 @@ func affectedInputChoices(item todo.TodoItem) []choice {
 	for _, in := range q.Inputs.Items {
 		choices = append(choices, choose(describeAffected(in, q.Inputs.Source)))
 	}
-	if slices.ContainsFunc(q.Inputs.Items, func(in integrations.AffectedInput) bool { return in.Rejected > 0 }) {
+	if slices.ContainsFunc(q.Inputs.Items, func(in integrationapi.AffectedInput) bool { return in.Rejected > 0 }) {
 		choices = append(choices, choose("correct or resend the rejected records; a discard leaves the wrong values"))
 	}
 	dismiss := suggest("integrations accept", item.Subject, q.ID)
@@ -52,14 +52,14 @@ func affectedInputChoices(item todo.TodoItem) []choice {
 		return append(choices, manualChoices(q.Inputs, dismiss)...)
 	}
 	action := "to deliver this input again with the current version, only to these targets, and without overwriting newer values:"
-	if q.Inputs.Source == integrations.SourceJob {
+	if q.Inputs.Source == integrationapi.SourceJob {
 		action = "to run the job with the current version:"
 	}
 	return append(choices, choose(action, suggest("integrations redeliver", item.Subject, q.ID)), choose("if the targets are correct:", dismiss))
 }
 
-func describeAffected(in integrations.AffectedInput, source string) string {
-	text := cmp.Or(in.File, screen.Pick(source == integrations.SourceJob, "run ", "message ")+in.CID) + ", " + screen.LocalTime(in.At)
+func describeAffected(in integrationapi.AffectedInput, source string) string {
+	text := cmp.Or(in.File, screen.Pick(source == integrationapi.SourceJob, "run ", "message ")+in.CID) + ", " + screen.LocalTime(in.At)
 	text += screen.Pick(in.Affected, ", delivered by the other version", "")
 	text += screen.Pick(in.Corrected, ", corrected", "")
 	switch {
@@ -71,26 +71,26 @@ func describeAffected(in integrations.AffectedInput, source string) string {
 	return text
 }
 
-func manualChoices(inputs *integrations.AffectedInputs, dismiss suggestion) (choices []choice) {
+func manualChoices(inputs *integrationapi.AffectedInputs, dismiss suggestion) (choices []choice) {
 	obstacles := map[string]string{
-		integrations.ManualNotStored: "the channel does not retain its input",
-		integrations.ManualSources:   "the integration has several channels or jobs",
-		integrations.ManualEffects:   "that would repeat other effects of the integration",
-		integrations.ManualCorrected: "that would overwrite a correction",
-		integrations.ManualPartial:   "a file has removed no rows from the mirrored table, and may be incomplete",
+		integrationapi.ManualNotStored: "the channel does not retain its input",
+		integrationapi.ManualSources:   "the integration has several channels or jobs",
+		integrationapi.ManualEffects:   "that would repeat other effects of the integration",
+		integrationapi.ManualCorrected: "that would overwrite a correction",
+		integrationapi.ManualPartial:   "a file has removed no rows from the mirrored table, and may be incomplete",
 	}
 	action := "deliver this input in the listed order, which all targets then receive, and dismiss the item:"
 	switch inputs.Manual {
-	case integrations.ManualRestored:
+	case integrationapi.ManualRestored:
 		action = "if a wrong mapping was active, first deliver the current data, which all targets then receive; then dismiss the item:"
-	case integrations.ManualIncomplete:
+	case integrationapi.ManualIncomplete:
 		action = "for failed or discarded records, have the sender deliver the current data, or correct the targets; then dismiss the item:"
-	case integrations.ManualQueued:
+	case integrationapi.ManualQueued:
 		action = "wait until the queue is empty, and resend its failed messages; for discarded ones, have the sender deliver the current data; then dismiss the item:"
 	default:
 		choices = append(choices, choose("the node cannot deliver it again, because "+cmp.Or(obstacles[inputs.Manual], inputs.Manual)))
 	}
-	if slices.ContainsFunc(inputs.Items, func(in integrations.AffectedInput) bool { return in.Corrected }) {
+	if slices.ContainsFunc(inputs.Items, func(in integrationapi.AffectedInput) bool { return in.Corrected }) {
 		choices = append(choices, choose("the corrected input still has its uncorrected values; apply the correction to it before you deliver it"))
 	}
 	return append(choices, choose(action, dismiss))

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 func newTools(a *app) *cobra.Command {
@@ -26,7 +26,7 @@ To call a tool, use signalbox send CHANNEL --tool NAME.`,
 			return a.DefinitionNames(cmd, "channel"), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, args []string) error {
-			tools, err := client.Call(ctx, c, channels.ListTools, wire.Name{Name: args[0]})
+			tools, err := client.Call(ctx, c, channelapi.ListTools, wire.Name{Name: args[0]})
 			if err != nil {
 				return fmt.Errorf("list tools: %w", err)
 			}
@@ -35,7 +35,7 @@ To call a tool, use signalbox send CHANNEL --tool NAME.`,
 	}
 }
 
-func toolsTable(o *screen.Screen, tools channels.ChannelTools) {
+func toolsTable(o *screen.Screen, tools channelapi.ChannelTools) {
 	var rows [][]screen.Cell
 	for _, tool := range tools.Items {
 		access := "writes"

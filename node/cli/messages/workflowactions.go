@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -118,7 +118,7 @@ type runAction struct {
 	state        string // that --all selects by default
 	all          bool
 	listed       listing.Listed
-	filter       workflows.ListWorkflowRunsInput
+	filter       workflowapi.ListWorkflowRunsInput
 	version      int64
 	data, result string
 	until        string
@@ -155,7 +155,7 @@ func (r *runAction) run(ctx context.Context, c *client.Client, given []string) (
 	if r.in.Data, err = r.CallInput(r.data); err != nil {
 		return err
 	}
-	if r.cmd.Name() == workflows.Extend {
+	if r.cmd.Name() == workflowapi.Extend {
 		if r.in.Until, err = command.FlagTime("--until", r.until, time.Now(), true); err != nil {
 			return err
 		}
@@ -173,7 +173,7 @@ func (r *runAction) run(ctx context.Context, c *client.Client, given []string) (
 			return err
 		}
 	}
-	if r.cmd.Name() == workflows.Rerun && !r.in.DryRun {
+	if r.cmd.Name() == workflowapi.Rerun && !r.in.DryRun {
 		if err := r.confirmWarnings(ctx, c, refs); err != nil {
 			return err
 		}
@@ -199,7 +199,7 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 		if r.listed.Given() {
 			return nil, command.Usagef("--listed selects runs, and requires --all")
 		}
-		if q != (workflows.ListWorkflowRunsInput{}) {
+		if q != (workflowapi.ListWorkflowRunsInput{}) {
 			return nil, command.Usagef("--state, --step, --reason and --search select runs, and require --all")
 		}
 		return []api.WorkflowRunRef{{Workflow: given[0], ID: given[1], Version: r.version}}, nil

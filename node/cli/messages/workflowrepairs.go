@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 func newRunRerun(a *app) *cobra.Command {
@@ -64,18 +64,18 @@ func newRunExtend(a *app) *cobra.Command {
 }
 
 func (r *runAction) isRepair() bool {
-	return slices.Contains([]string{workflows.Rerun, workflows.Close, workflows.Extend}, r.cmd.Name())
+	return slices.Contains([]string{workflowapi.Rerun, workflowapi.Close, workflowapi.Extend}, r.cmd.Name())
 }
 
 // selectForRepair returns the listed runs to which the action applies. They have their versions, so that a run that
 // another operator changes meanwhile is skipped.
-func (r *runAction) selectForRepair(runs []api.WorkflowRun, q workflows.ListWorkflowRunsInput) (refs []api.WorkflowRunRef) {
+func (r *runAction) selectForRepair(runs []api.WorkflowRun, q workflowapi.ListWorkflowRunsInput) (refs []api.WorkflowRunRef) {
 	name, unknown := r.cmd.Name(), 0
 	for _, run := range runs {
 		switch {
-		case name == workflows.Rerun && run.Reason != q.Reason: // closed, moved, or handled by its parent
-		case name != workflows.Rerun && !slices.Contains(run.Actions, name):
-		case name == workflows.Close && run.Reason == api.ParkedUnknown && q.Reason == "":
+		case name == workflowapi.Rerun && run.Reason != q.Reason: // closed, moved, or handled by its parent
+		case name != workflowapi.Rerun && !slices.Contains(run.Actions, name):
+		case name == workflowapi.Close && run.Reason == api.ParkedUnknown && q.Reason == "":
 			unknown++
 		default:
 			refs = append(refs, api.WorkflowRunRef{Workflow: run.Workflow, ID: run.ID, Version: run.Version})

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -21,7 +21,7 @@ import (
 var runStates = []string{"running", "waiting", "parked", "paused", "done", "failed", string(odb.WorkflowCancelled), "open", "overdue"}
 
 func newWorkflows(a *app) *cobra.Command {
-	var q workflows.ListWorkflowRunsInput
+	var q workflowapi.ListWorkflowRunsInput
 	var summary bool
 	cmd := &cobra.Command{
 		Use: "workflows [NAME]", Short: "List the runs of workflows",
@@ -58,7 +58,7 @@ func newWorkflows(a *app) *cobra.Command {
 	return cmd
 }
 
-func runFilterFlags(cmd *cobra.Command, q *workflows.ListWorkflowRunsInput) {
+func runFilterFlags(cmd *cobra.Command, q *workflowapi.ListWorkflowRunsInput) {
 	f := cmd.Flags()
 	f.StringVar(&q.State, "state", "", "only runs in this state: "+strings.Join(runStates, ", "))
 	f.StringVar(&q.Step, "step", "", "only runs at this step")
@@ -68,13 +68,13 @@ func runFilterFlags(cmd *cobra.Command, q *workflows.ListWorkflowRunsInput) {
 }
 
 // listRuns reads pages until it has q.Limit runs, or all if that is 0.
-func listRuns(ctx context.Context, c *client.Client, q workflows.ListWorkflowRunsInput) (runs []api.WorkflowRun, more bool, err error) {
+func listRuns(ctx context.Context, c *client.Client, q workflowapi.ListWorkflowRunsInput) (runs []api.WorkflowRun, more bool, err error) {
 	for limit := int(q.Limit); ; {
 		q.Limit = 1000
 		if limit > 0 {
 			q.Limit = min(q.Limit, wire.Limit(limit-len(runs)))
 		}
-		page, err := client.Call(ctx, c, workflows.ListWorkflowRuns, q)
+		page, err := client.Call(ctx, c, workflowapi.ListWorkflowRuns, q)
 		if err != nil {
 			return nil, false, err
 		}
@@ -198,7 +198,7 @@ func showRunEvents(o *screen.Screen, r api.WorkflowRunDetail) {
 	var rows [][]screen.Cell
 	for _, e := range append(r.Events, r.Pending...) {
 		outcome := cmp.Or(describeRunError(e.Error), e.Signal, shortValue(e.Result), screen.Pick(e.Kind == "wait" && e.Status == "", "timeout", ""))
-		if e.Kind == workflows.Extend {
+		if e.Kind == workflowapi.Extend {
 			outcome = "until " + screen.LocalTime(e.Due)
 		}
 		if e.Status != "" {

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 func newConsumersResume(a *app) *cobra.Command {
@@ -34,8 +34,8 @@ below the saved one and rises again, as after a truncation or a restore.
 			if from != "start" && from != "saved" {
 				return command.Usagef("--from must be start or saved")
 			}
-			decision := wire.NameAndBody[channels.PositionDecision]{Name: given[0], Body: channels.PositionDecision{ID: given[1], From: from}}
-			if _, err := client.Call(ctx, c, channels.ResumeConsumer, decision); err != nil {
+			decision := wire.NameAndBody[channelapi.PositionDecision]{Name: given[0], Body: channelapi.PositionDecision{ID: given[1], From: from}}
+			if _, err := client.Call(ctx, c, channelapi.ResumeConsumer, decision); err != nil {
 				return err
 			}
 			return a.Show(map[string]string{"resumed": given[0], "from": from}, func(o *screen.Screen) {

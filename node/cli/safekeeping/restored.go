@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/pause"
+	"signalbox.internal/node/wire/pauseapi"
 )
 
 func newRestored(a *app) *cobra.Command {
@@ -33,29 +33,29 @@ Requires the admin role and cannot be undone. It exits with 4 if another
 operator has decided first.`,
 		Example: `  signalbox restored discard adt.queue.lab
   signalbox restored deliver --all`,
-		Args: cobra.ArbitraryArgs, ValidArgs: []string{pause.Deliver, pause.Discard, pause.Dismiss},
+		Args: cobra.ArbitraryArgs, ValidArgs: []string{pauseapi.Deliver, pauseapi.Discard, pauseapi.Dismiss},
 	}
 	all := cmd.Flags().Bool("all", false, "decide for all channels and jobs that wait for this decision")
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 		if len(given) == 0 || *all == (len(given) > 1) {
 			return command.Usagef("give deliver, discard or dismiss, and either CHANNEL or --all")
 		}
-		in := pause.RestoreDecision{Decision: given[0], Channels: given[1:], All: *all}
-		out, err := client.Call(ctx, c, pause.DecideRestored, wire.Body[pause.RestoreDecision]{Body: in})
+		in := pauseapi.RestoreDecision{Decision: given[0], Channels: given[1:], All: *all}
+		out, err := client.Call(ctx, c, pauseapi.DecideRestored, wire.Body[pauseapi.RestoreDecision]{Body: in})
 		if err != nil {
 			return err
 		}
 		return a.Show(out, func(o *screen.Screen) {
 			channels := screen.Plural(len(out.Channels), "channel")
-			if in.Decision == pause.Dismiss {
+			if in.Decision == pauseapi.Dismiss {
 				o.Line("dismissed the item of %s", channels)
 				return
 			}
-			if in.Decision == pause.Deliver && out.Messages == 0 {
+			if in.Decision == pauseapi.Deliver && out.Messages == 0 {
 				o.Line("released %s", screen.Plural(len(out.Channels), "source"))
 				return
 			}
-			o.Line("%s %s of %s", screen.Pick(in.Decision == pause.Discard, "deleted", "released"), screen.Plural(out.Messages, "restored message"), channels)
+			o.Line("%s %s of %s", screen.Pick(in.Decision == pauseapi.Discard, "deleted", "released"), screen.Plural(out.Messages, "restored message"), channels)
 		})
 	})
 	return cmd

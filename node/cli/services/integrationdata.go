@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func newIntegrationSample(a *app) *cobra.Command {
@@ -21,7 +21,7 @@ send it through the integration's channel. Only CSV, JSON and JSON Lines are sup
 		Example: "  signalbox integrations sample stock > sample.csv\n  signalbox send stock --sample -d @sample.csv",
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			sample, err := client.Call(ctx, c, integrations.ShowIntegrationSample, wire.Name{Name: given[0]})
+			sample, err := client.Call(ctx, c, integrationapi.ShowIntegrationSample, wire.Name{Name: given[0]})
 			if err != nil {
 				return err
 			}
@@ -34,7 +34,7 @@ send it through the integration's channel. Only CSV, JSON and JSON Lines are sup
 }
 
 func newIntegrationRows(a *app) *cobra.Command {
-	var in integrations.RowsInput
+	var in integrationapi.RowsInput
 	cmd := &cobra.Command{
 		Use: "rows NAME", Short: "Show rows of a table that an integration writes",
 		Long:    "Runs a read-only query for the columns that the target writes, highest key first.\nThe result includes rows that others wrote.",
@@ -42,7 +42,7 @@ func newIntegrationRows(a *app) *cobra.Command {
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			in.Name = given[0]
-			out, err := client.Call(ctx, c, integrations.ListIntegrationRows, in)
+			out, err := client.Call(ctx, c, integrationapi.ListIntegrationRows, in)
 			if err != nil {
 				return err
 			}
@@ -55,7 +55,7 @@ func newIntegrationRows(a *app) *cobra.Command {
 	return cmd
 }
 
-func showRows(o *screen.Screen, out integrations.Rows) {
+func showRows(o *screen.Screen, out integrationapi.Rows) {
 	if len(out.Rows) == 0 {
 		o.Line("table %s %s", screen.Clean(out.Table), screen.Pick(out.Missing, "does not exist", "has no such rows"))
 		return

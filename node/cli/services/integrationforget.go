@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func newIntegrationForget(a *app) *cobra.Command {
@@ -24,9 +24,9 @@ each. The command waits up to 15 seconds for a run in progress.`,
 		Example: "  signalbox integrations forget stock A-100\n  signalbox integrations forget stock --yes",
 		Args:    command.Args(1, -1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			name, request := given[0], integrations.ForgetRequest{All: len(given) == 1, Key: given[1:]}
+			name, request := given[0], integrationapi.ForgetRequest{All: len(given) == 1, Key: given[1:]}
 			if request.All && !yes {
-				memory, err := client.Call(ctx, c, integrations.ShowIntegrationMemory, wire.Name{Name: name})
+				memory, err := client.Call(ctx, c, integrationapi.ShowIntegrationMemory, wire.Name{Name: name})
 				if err != nil {
 					return err
 				}
@@ -34,7 +34,7 @@ each. The command waits up to 15 seconds for a run in progress.`,
 					return err
 				}
 			}
-			out, err := client.Call(ctx, c, integrations.ForgetIntegrationKeys, wire.NameAndBody[integrations.ForgetRequest]{Name: name, Body: request})
+			out, err := client.Call(ctx, c, integrationapi.ForgetIntegrationKeys, wire.NameAndBody[integrationapi.ForgetRequest]{Name: name, Body: request})
 			if err != nil {
 				return err
 			}

@@ -11,23 +11,23 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // withTargetFlag makes a command that pauses or resumes an integration apply op to the queue of one target instead.
-func (a *app) withTargetFlag(cmd *cobra.Command, done string, op wire.Op[integrations.QueueInput, wire.None]) *cobra.Command {
+func (a *app) withTargetFlag(cmd *cobra.Command, done string, op wire.Op[integrationapi.QueueInput, wire.None]) *cobra.Command {
 	var target string
 	forAll := cmd.RunE
 	forOne := a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-		var s integrations.Summary
+		var s integrationapi.Summary
 		if err := c.Integration(ctx, given[0], &s); err != nil {
 			return err
 		}
-		i := slices.IndexFunc(s.Queues, func(q integrations.TargetQueue) bool { return q.Target == target })
+		i := slices.IndexFunc(s.Queues, func(q integrationapi.TargetQueue) bool { return q.Target == target })
 		if i < 0 {
 			return fmt.Errorf("integration %s has no target %q with a queue; list its queues with signalbox integrations show", s.Name, target)
 		}
-		if _, err := client.Call(ctx, c, op, integrations.QueueInput{Name: s.Name, Queue: s.Queues[i].Name}); err != nil {
+		if _, err := client.Call(ctx, c, op, integrationapi.QueueInput{Name: s.Name, Queue: s.Queues[i].Name}); err != nil {
 			return err
 		}
 		return a.Show(map[string]string{done: s.Name, "target": target}, func(o *screen.Screen) {
@@ -44,7 +44,7 @@ func (a *app) withTargetFlag(cmd *cobra.Command, done string, op wire.Op[integra
 	return cmd
 }
 
-func showTargetQueues(o *screen.Screen, queues []integrations.TargetQueue) {
+func showTargetQueues(o *screen.Screen, queues []integrationapi.TargetQueue) {
 	if len(queues) == 0 {
 		return
 	}
@@ -57,17 +57,17 @@ func showTargetQueues(o *screen.Screen, queues []integrations.TargetQueue) {
 }
 
 // queueNotes describes the queues that need attention.
-func queueNotes(queues []integrations.TargetQueue) (notes []string) {
+func queueNotes(queues []integrationapi.TargetQueue) (notes []string) {
 	for _, q := range queues {
 		var note string
 		switch {
-		case q.State == integrations.StateStopped:
+		case q.State == integrationapi.StateStopped:
 			note = "its queue is stopped until its failed message is resent or discarded; see signalbox messages --unresolved"
-		case q.State == integrations.StateMissing:
+		case q.State == integrationapi.StateMissing:
 			note = "its queue has no channel; save the integration, or apply its definitions"
-		case q.State == integrations.StateBlocked:
+		case q.State == integrationapi.StateBlocked:
 			note = q.Reason
-		case q.State != integrations.StateActive:
+		case q.State != integrationapi.StateActive:
 			note = "its queue is " + q.State
 		case q.Rejected > 0:
 			note = screen.Plural(q.Rejected, "rejected message") + " to correct, resend or discard; see signalbox messages --unresolved"

@@ -10,11 +10,11 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
-func decisionOf(given []string) wire.NameAndBody[integrations.RemovalDecision] {
-	return wire.NameAndBody[integrations.RemovalDecision]{Name: given[0], Body: integrations.RemovalDecision{ID: given[1]}}
+func decisionOf(given []string) wire.NameAndBody[integrationapi.RemovalDecision] {
+	return wire.NameAndBody[integrationapi.RemovalDecision]{Name: given[0], Body: integrationapi.RemovalDecision{ID: given[1]}}
 }
 
 func newIntegrationConfirm(a *app) *cobra.Command {
@@ -26,15 +26,15 @@ the rows. It fails if a later run has ended the question.`,
 		Example: "  signalbox integrations confirm stock 5f3a9c21",
 		Args:    command.Args(2, 2, "NAME ID"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			out, err := client.Call(ctx, c, integrations.ConfirmRemoval, decisionOf(given))
+			out, err := client.Call(ctx, c, integrationapi.ConfirmRemoval, decisionOf(given))
 			if err != nil {
 				return err
 			}
-			if out.Outcome == integrations.RunFailed {
+			if out.Outcome == integrationapi.RunFailed {
 				return errors.New("the removal is confirmed, but the run has failed: " + screen.Clean(out.Error))
 			}
 			return a.Show(out, func(o *screen.Screen) {
-				o.Line("confirmed; the run %s", screen.Pick(out.Outcome == integrations.RunDone, "is done", "continues, see signalbox integrations show"))
+				o.Line("confirmed; the run %s", screen.Pick(out.Outcome == integrationapi.RunDone, "is done", "continues, see signalbox integrations show"))
 			})
 		}),
 	}
@@ -47,7 +47,7 @@ func newIntegrationDecline(a *app) *cobra.Command {
 		Example: "  signalbox integrations decline stock 5f3a9c21",
 		Args:    command.Args(2, 2, "NAME ID"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			if _, err := client.Call(ctx, c, integrations.DeclineRemoval, decisionOf(given)); err != nil {
+			if _, err := client.Call(ctx, c, integrationapi.DeclineRemoval, decisionOf(given)); err != nil {
 				return err
 			}
 			return a.Show(map[string]string{"declined": given[1]}, func(o *screen.Screen) { o.Line("declined; no rows were removed") })
@@ -56,7 +56,7 @@ func newIntegrationDecline(a *app) *cobra.Command {
 }
 
 // showRunNotes lists what the table of runs has no column for.
-func showRunNotes(o *screen.Screen, runs []integrations.Run) {
+func showRunNotes(o *screen.Screen, runs []integrationapi.Run) {
 	for _, r := range runs {
 		name := screen.Clean(screen.LocalTime(r.Started) + screen.Pick(r.File == "", "", " "+r.File))
 		if r.Counts.Removed > 0 {

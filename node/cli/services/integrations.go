@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func newIntegrations(a *app) *cobra.Command {
@@ -24,7 +24,7 @@ channels and jobs that call it. The counts are totals of all its runs.`,
 		Example: "  signalbox integrations\n  signalbox integrations pause stock",
 		Args:    command.Args(0, 0, ""), Annotations: map[string]string{command.NeedsNoChild: "yes"},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			var all api.List[integrations.Summary]
+			var all api.List[integrationapi.Summary]
 			err := c.Integrations(ctx, &all)
 			if err != nil {
 				return err
@@ -36,8 +36,8 @@ channels and jobs that call it. The counts are totals of all its runs.`,
 		newIntegrationRuns(a),
 		newIntegrationRows(a),
 		newIntegrationSample(a),
-		a.withTargetFlag(a.integrationAction("pause", "Pause an integration's channels and jobs", "paused", (*client.Client).PauseIntegration), "paused", integrations.PauseTargetQueue),
-		a.withTargetFlag(a.integrationAction("resume", "Resume a paused integration", "resumed", (*client.Client).ResumeIntegration), "resumed", integrations.ResumeTargetQueue),
+		a.withTargetFlag(a.integrationAction("pause", "Pause an integration's channels and jobs", "paused", (*client.Client).PauseIntegration), "paused", integrationapi.PauseTargetQueue),
+		a.withTargetFlag(a.integrationAction("resume", "Resume a paused integration", "resumed", (*client.Client).ResumeIntegration), "resumed", integrationapi.ResumeTargetQueue),
 		a.integrationAction("run", "Start an integration's job, or poll its source now", "started", (*client.Client).RunIntegration),
 		newIntegrationForget(a),
 		newIntegrationRedeliver(a),
@@ -54,7 +54,7 @@ func (a *app) integrationNames(cmd *cobra.Command, given []string, _ string) ([]
 		return nil, command.NoFiles
 	}
 	return a.Ask(cmd, func(ctx context.Context, c *client.Client) (names []string, err error) {
-		var all api.List[integrations.Summary]
+		var all api.List[integrationapi.Summary]
 		err = c.Integrations(ctx, &all)
 		for _, s := range all.Items {
 			names = append(names, s.Name)
@@ -63,14 +63,14 @@ func (a *app) integrationNames(cmd *cobra.Command, given []string, _ string) ([]
 	}), command.NoFiles
 }
 
-func showIntegrations(o *screen.Screen, all []integrations.Summary) {
+func showIntegrations(o *screen.Screen, all []integrationapi.Summary) {
 	if len(all) == 0 {
 		o.Line("no integrations; create one in the console, or with signalbox generate")
 		return
 	}
 	var rows [][]screen.Cell
 	for _, s := range all {
-		state := screen.Pick(s.State == integrations.StateActive && s.Waiting != nil, "waiting", s.State)
+		state := screen.Pick(s.State == integrationapi.StateActive && s.Waiting != nil, "waiting", s.State)
 		last := "-"
 		if s.Last != nil {
 			last = screen.LocalTime(s.Last.Started) + " " + s.Last.State
@@ -92,21 +92,21 @@ func showIntegrations(o *screen.Screen, all []integrations.Summary) {
 	}
 }
 
-func waitText(w *integrations.Wait) string {
+func waitText(w *integrationapi.Wait) string {
 	if w == nil {
 		return ""
 	}
 	return "its run waits for the connection " + w.Connection + ": " + cmp.Or(w.Reason, "the remote system limits requests")
 }
 
-func countCells(c integrations.Counts) (cells []screen.Cell) {
+func countCells(c integrationapi.Counts) (cells []screen.Cell) {
 	for _, n := range []int64{c.Read, c.Written, c.Skipped, c.Rejected} {
 		cells = append(cells, screen.Text(strconv.FormatInt(n, 10)))
 	}
 	return cells
 }
 
-func endpointsText(all []integrations.Endpoint) string {
+func endpointsText(all []integrationapi.Endpoint) string {
 	var texts []string
 	for _, e := range all {
 		texts = append(texts, e.Type+" "+cmp.Or(e.Connection, e.Detail))
@@ -120,18 +120,18 @@ func newIntegrationRuns(a *app) *cobra.Command {
 		Long: "A run processes one message, file or job run. Each record that it reads is\nwritten, skipped or rejected.",
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			var s integrations.Summary
+			var s integrationapi.Summary
 			err := c.Integration(ctx, given[0], &s)
 			if err != nil {
 				return err
 			}
-			var activity integrations.Activity
+			var activity integrationapi.Activity
 			err = c.IntegrationRuns(ctx, s.Name, &activity)
 			if err != nil {
 				return err
 			}
 			return a.Show(map[string]any{"integration": s, "runs": command.NotNil(activity.Runs)}, func(o *screen.Screen) {
-				showIntegrations(o, []integrations.Summary{s})
+				showIntegrations(o, []integrationapi.Summary{s})
 				showTargetQueues(o, s.Queues)
 				var rows [][]screen.Cell
 				for _, r := range activity.Runs {
@@ -171,7 +171,7 @@ func (a *app) integrationAction(verb, short, done string, act func(*client.Clien
 }
 
 func newIntegrationDelete(a *app) *cobra.Command {
-	var in integrations.DeleteRequest
+	var in integrationapi.DeleteRequest
 	var yes bool
 	cmd := &cobra.Command{
 		Use: "delete NAME", Short: "Delete an integration with its channels, jobs and own connections",
@@ -184,8 +184,8 @@ new integration would deliver their records again.`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if !yes && !in.DryRun {
-				var plan integrations.Deletion
-				err := c.DeleteIntegration(ctx, given[0], integrations.DeleteRequest{DryRun: true}, &plan)
+				var plan integrationapi.Deletion
+				err := c.DeleteIntegration(ctx, given[0], integrationapi.DeleteRequest{DryRun: true}, &plan)
 				if err != nil {
 					return err
 				}
@@ -201,7 +201,7 @@ new integration would deliver their records again.`,
 				}
 				in.Expect = plan.Deleted
 			}
-			var out integrations.Deletion
+			var out integrationapi.Deletion
 			err := c.DeleteIntegration(ctx, given[0], in, &out)
 			if err != nil {
 				return err
@@ -216,7 +216,7 @@ new integration would deliver their records again.`,
 	return cmd
 }
 
-func showDeletion(o *screen.Screen, d integrations.Deletion) {
+func showDeletion(o *screen.Screen, d integrationapi.Deletion) {
 	verb := screen.Pick(d.Revision == 0, "would delete", "deleted")
 	for _, key := range d.Deleted {
 		o.Line("%s %s", verb, screen.Clean(key))

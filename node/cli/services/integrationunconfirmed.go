@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const unconfirmedKeysHelp = `After a restore, or a change of what its targets receive, the keys that an
@@ -19,7 +19,7 @@ the affected inputs, and then of the keys that the step changed remembers.
 `
 
 func newIntegrationRedeliver(a *app) *cobra.Command {
-	cmd := a.decideUnconfirmedKeys(integrations.KeysRedeliver, "the next input delivers the records of %s of integration %s again")
+	cmd := a.decideUnconfirmedKeys(integrationapi.KeysRedeliver, "the next input delivers the records of %s of integration %s again")
 	cmd.Short = "Deliver affected inputs, or the records of unconfirmed keys, again"
 	cmd.Long = unconfirmedKeysHelp + `Affected files and messages are delivered again at once, only to tables with a
 key, PUT and PATCH, and never over newer values. A job is started.
@@ -30,7 +30,7 @@ unchanged. That includes mails and requests, and starts no run.`
 }
 
 func newIntegrationAccept(a *app) *cobra.Command {
-	cmd := a.decideUnconfirmedKeys(integrations.KeysAccept, "accepted %s of integration %s")
+	cmd := a.decideUnconfirmedKeys(integrationapi.KeysAccept, "accepted %s of integration %s")
 	cmd.Short = "Accept affected inputs or unconfirmed keys without delivering them again"
 	cmd.Long = unconfirmedKeysHelp + `The targets that the item names retain what they have until a record changes.`
 	return cmd
@@ -43,18 +43,18 @@ func (a *app) decideUnconfirmedKeys(action, done string) *cobra.Command {
 		Example: "  signalbox integrations " + action + " prices 4f1c2a9be07d",
 		Args:    command.Args(2, 2, "NAME and ID"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			in := wire.NameAndBody[integrations.KeysDecision]{Name: given[0], Body: integrations.KeysDecision{ID: given[1], Action: action}}
-			out, err := client.Call(ctx, c, integrations.DecideUnconfirmedKeys, in)
+			in := wire.NameAndBody[integrationapi.KeysDecision]{Name: given[0], Body: integrationapi.KeysDecision{ID: given[1], Action: action}}
+			out, err := client.Call(ctx, c, integrationapi.DecideUnconfirmedKeys, in)
 			if err != nil {
 				return err
 			}
 			return a.Show(out, func(o *screen.Screen) {
 				switch name := screen.Clean(in.Name); out.Outcome {
-				case integrations.RunDone:
+				case integrationapi.RunDone:
 					o.Line("delivered %s of integration %s again", screen.Plural(out.Inputs, "input"), name)
-				case integrations.RunRunning:
+				case integrationapi.RunRunning:
 					o.Line("integration %s is running; the item ends when it has finished", name)
-				case integrations.InputsDismissed:
+				case integrationapi.InputsDismissed:
 					o.Line("dismissed the affected inputs of integration %s", name)
 				default:
 					o.Line(done, screen.Plural(out.Keys, "key"), name)

@@ -9,8 +9,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/kv/embedded"
-	"signalbox.internal/node/internal/telemetry/history"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/telemetry/timeseries"
 )
 
 // ownRedis is the embedded one in this process.
@@ -40,10 +40,10 @@ func (b *bench) ranges(ctx context.Context) error {
 		return err
 	}
 	redis, now := ownRedis{data}, time.Date(2026, 12, 23, 20, 41, 0, 0, time.UTC)
-	if err := history.WriteSynthetic(ctx, redis, now, 500); err != nil {
+	if err := timeseries.WriteSynthetic(ctx, redis, now, 500); err != nil {
 		return err
 	}
-	a := history.New(history.Config{Node: "bench", Redis: redis, Now: func() time.Time { return now }})
+	a := timeseries.New(timeseries.Config{Node: "bench", Redis: redis, Now: func() time.Time { return now }})
 	rounds := 50
 	if b.short {
 		rounds = 5
@@ -57,7 +57,7 @@ func (b *bench) ranges(ctx context.Context) error {
 			to = from.Add(time.Duration(rng.Int64N(int64(now.Sub(from)))))
 		}
 		began := time.Now()
-		a.Range(ctx, history.Query{Key: stats.Key{Scope: stats.Service}, From: from, To: to, Points: 60})
+		a.Range(ctx, timeseries.Query{Key: stats.Key{Scope: stats.Service}, From: from, To: to, Points: 60})
 		took := float64(time.Since(began).Microseconds()) / 1000
 		if i%2 == 1 {
 			part = append(part, took)

@@ -18,7 +18,7 @@ import (
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/platform/binstore"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/tests/kittest"
@@ -46,11 +46,11 @@ func initNode(t *testing.T) (config.Config, *sqldb.DB) {
 // setUpgrade stores the state of an upgrade in the released format.
 func setUpgrade(t *testing.T, db *sqldb.DB, u api.ClusterUpgrade) {
 	t.Helper()
-	current, _, err := record.ClusterUpgrade.ReadHead(t.Context(), db)
+	current, _, err := smallstate.ClusterUpgrade.ReadHead(t.Context(), db)
 	kittest.Check(t, err)
 	text := kittest.JSON(t, u)
 	sum := sha256.Sum256([]byte(text))
-	_, err = record.ClusterUpgrade.Write(t.Context(), db, current, text, hex.EncodeToString(sum[:8]))
+	_, err = smallstate.ClusterUpgrade.Write(t.Context(), db, current, text, hex.EncodeToString(sum[:8]))
 	kittest.Check(t, err)
 }
 
@@ -66,7 +66,7 @@ func TestCompiledServicesAreDefinedAfterCommit(t *testing.T) {
 	kittest.Check(t, os.MkdirAll(filepath.Dir(binaries.Path(hash)), 0o700))
 	kittest.Check(t, binaries.Save(binstore.State{Attempt: binstore.Attempt{Upgrade: "u", Phase: binstore.Trial, To: binstore.Binary{SHA256: hash}, TimeoutSeconds: 3600}}))
 	setUpgrade(t, db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeSwitching})
-	_, err := db.TakeLease(t.Context(), record.CoordinatorLease.Name(), "test", time.Hour) // the test coordinates
+	_, err := db.TakeLease(t.Context(), smallstate.CoordinatorLease.Name(), "test", time.Hour) // the test coordinates
 	kittest.Check(t, err)
 	process, err := upgrade.New(upgrade.Config{Running: binaries.Path(hash), Log: log})
 	kittest.Check(t, err)

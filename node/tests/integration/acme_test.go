@@ -22,7 +22,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -34,10 +34,10 @@ func automaticCertificate(t *testing.T, ca *acmetest.CA) map[string]any {
 	}}
 }
 
-func awaitRenewal(t *testing.T, c *client.Client, holds func(renewals.Renewal) bool) (r renewals.Renewal) {
+func awaitRenewal(t *testing.T, c *client.Client, holds func(acmeapi.Renewal) bool) (r acmeapi.Renewal) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		list, err := client.Call(t.Context(), c, renewals.ListRenewals, wire.None{})
+		list, err := client.Call(t.Context(), c, acmeapi.ListRenewals, wire.None{})
 		if err != nil || len(list.Items) != 1 || !holds(list.Items[0]) {
 			return fmt.Errorf("the renewals are %s (%w)", kittest.JSON(t, list), err)
 		}
@@ -47,7 +47,7 @@ func awaitRenewal(t *testing.T, c *client.Client, holds func(renewals.Renewal) b
 	return r
 }
 
-func isActive(r renewals.Renewal) bool { return r.State == renewals.StateActive }
+func isActive(r acmeapi.Renewal) bool { return r.State == acmeapi.StateActive }
 
 // pingSecurely sends a request on a new connection, and returns the serial number of the verified certificate.
 func pingSecurely(ca *acmetest.CA, traffic string) (string, error) {
@@ -78,7 +78,7 @@ func TestAutomaticCertificate(t *testing.T) {
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
 	kittest.AwaitMembers(t, first, second)
 	ca.Inject(func(w http.ResponseWriter, r *http.Request, pebble http.Handler) {
-		if list, err := client.Call(r.Context(), first.API, renewals.ListRenewals, wire.None{}); err == nil && len(list.Items) == 1 {
+		if list, err := client.Call(r.Context(), first.API, acmeapi.ListRenewals, wire.None{}); err == nil && len(list.Items) == 1 {
 			idle := map[bool]*nodetest.Node{true: first, false: second}[list.Items[0].Node == "second"]
 			router.Route(strings.TrimPrefix(idle.Traffic, "http://"))
 		}
@@ -89,10 +89,10 @@ func TestAutomaticCertificate(t *testing.T) {
 	issued := awaitRenewal(t, first.API, isActive).Certificate.Serial
 	before, _ := certificateFindings(t, first.API)
 	renew := func() {
-		kittest.Must(client.Call(t.Context(), first.API, renewals.RenewCertificate, renewals.RenewCertificateInput{Name: "shop"}))(t)
+		kittest.Must(client.Call(t.Context(), first.API, acmeapi.RenewCertificate, acmeapi.RenewCertificateInput{Name: "shop"}))(t)
 	}
 	renew()
-	renewed := awaitRenewal(t, first.API, func(r renewals.Renewal) bool { return isActive(r) && r.Certificate.Serial != issued })
+	renewed := awaitRenewal(t, first.API, func(r acmeapi.Renewal) bool { return isActive(r) && r.Certificate.Serial != issued })
 	for _, n := range []*nodetest.Node{first, second} {
 		testkit.Eventually(t, "the node serves the new certificate", func() bool {
 			return kittest.Must(pingSecurely(ca, n.Traffic))(t) == renewed.Certificate.Serial
@@ -113,7 +113,7 @@ func TestAutomaticCertificate(t *testing.T) {
 	renew()
 	testkit.Eventually(t, "the failure is a finding", func() bool {
 		_, findings := certificateFindings(t, first.API)
-		return len(findings) == 1 && findings[0].Condition == "certificate_renewal" && findings[0].Cause.Is(renewals.CauseThrottled)
+		return len(findings) == 1 && findings[0].Condition == "certificate_renewal" && findings[0].Cause.Is(acmeapi.CauseThrottled)
 	})
 	kittest.Must(pingSecurely(ca, second.Traffic))(t)
 }
@@ -182,7 +182,7 @@ func TestAutomaticCertificateSurvivesKill(t *testing.T) {
 	}
 	release := sync.OnceFunc(func() { close(killed) })
 	defer release()
-	ordering := awaitRenewal(t, f.Boxes[0].API, func(r renewals.Renewal) bool { return r.Node != "" }).Node
+	ordering := awaitRenewal(t, f.Boxes[0].API, func(r acmeapi.Renewal) bool { return r.Node != "" }).Node
 	i := slices.IndexFunc(f.Boxes, func(b *nodetest.Box) bool { return b.Name == ordering })
 	victim.Store(int32(i))
 	f.Boxes[i].Kill()

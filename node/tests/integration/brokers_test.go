@@ -13,7 +13,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestWebhookToQueues(t *testing.T) {
@@ -38,7 +38,7 @@ func TestWebhookToQueues(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.Ports(port), kfake.SeedTopics(1, "orders"))
 	s.must(err)
 	defer cluster.Close()
-	s.await(integrations.RunDone)
+	s.await(integrationapi.RunDone)
 	s.post(`{"id":8,"note":"new"}`)
 	s.done(1, 0, 0)
 

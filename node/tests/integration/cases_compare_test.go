@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // matchesText reports whether got equals want, in which ${any} stands for any text within a line.
@@ -64,9 +64,9 @@ func (c *caseSite) compareText(what, got, want string) {
 
 func (c *caseSite) checkOutcome(run caseRun, got caseOutcome) {
 	c.t.Helper()
-	state := cmp.Or(run.State, integrations.RunDone)
+	state := cmp.Or(run.State, integrationapi.RunDone)
 	if run.State == "" && len(run.Error) > 0 {
-		state = integrations.RunFailed
+		state = integrationapi.RunFailed
 	}
 	if errorText := strings.Join(append([]string{got.error}, got.attempt.Invalid...), "\n"); got.state != state || !containsAll(errorText, run.Error) {
 		c.errorf("got the state %s and the error %q; want %s and %q", got.state, errorText, state, run.Error)
@@ -74,28 +74,28 @@ func (c *caseSite) checkOutcome(run caseRun, got caseOutcome) {
 	if !containsAll(got.response, run.Response) {
 		c.errorf("got the response %q; want %q", got.response, run.Response)
 	}
-	if run.Counts != nil || state == integrations.RunDone && run.Action == "" {
+	if run.Counts != nil || state == integrationapi.RunDone && run.Action == "" {
 		n := *cmp.Or(run.Counts, &caseCounts{})
-		want := integrations.Counts{
+		want := integrationapi.Counts{
 			Read: n.Written + n.Skipped + n.Rejected, Written: n.Written, Skipped: n.Skipped, Rejected: n.Rejected, Removed: n.Removed, Repeated: n.Repeated,
 		}
-		if state != integrations.RunDone {
+		if state != integrationapi.RunDone {
 			want.Read = got.attempt.Counts.Read // some records have no outcome
 		}
 		if got.attempt.Counts != want {
 			c.errorf("counts:\n got %+v\nwant %+v", got.attempt.Counts, want)
 		}
 	}
-	c.compareText("not_removed", cmp.Or(got.attempt.NotRemoved, &integrations.NotRemoved{}).Reason, run.NotRemoved)
+	c.compareText("not_removed", cmp.Or(got.attempt.NotRemoved, &integrationapi.NotRemoved{}).Reason, run.NotRemoved)
 }
 
 func (c *caseSite) checkRejections(want []caseRejection) {
 	c.t.Helper()
-	var got []integrations.RejectedRecord
+	var got []integrationapi.RejectedRecord
 	for after, more := "", true; more; more = after != "" {
-		var page integrations.RejectedRecords
+		var page integrationapi.RejectedRecords
 		c.get("/rejected?after="+after, &page)
-		got = append(got, slices.DeleteFunc(page.Items, func(r integrations.RejectedRecord) bool { return c.seen[r.ID] })...)
+		got = append(got, slices.DeleteFunc(page.Items, func(r integrationapi.RejectedRecord) bool { return c.seen[r.ID] })...)
 		after = page.Next
 	}
 	var texts []string
@@ -103,7 +103,7 @@ func (c *caseSite) checkRejections(want []caseRejection) {
 		c.seen[record.ID], c.records = true, append(c.records, record)
 		texts = append(texts, fmt.Sprintf("line %d: %s", record.Line, record.Reason))
 	}
-	if !matchInAnyOrder(got, want, func(g integrations.RejectedRecord, w caseRejection) bool {
+	if !matchInAnyOrder(got, want, func(g integrationapi.RejectedRecord, w caseRejection) bool {
 		return g.Line == w.Line && containsAll(g.Reason, w.Reason)
 	}) {
 		c.errorf("rejections:\n got %.3000s\nwant %+v", strings.Join(texts, "\n     "), want)

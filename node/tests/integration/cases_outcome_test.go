@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // stateWaiting is that of a run whose failed attempt is retried later.
@@ -18,14 +18,14 @@ const stateWaiting = "waiting"
 // caseOutcome is how a run or an action has ended.
 type caseOutcome struct {
 	state, error, response string
-	attempt                integrations.Run // empty if the input has not reached the integration
+	attempt                integrationapi.Run // empty if the input has not reached the integration
 }
 
-func attemptKey(run integrations.Run) string { return fmt.Sprint(run.ID, run.CID, run.State) }
+func attemptKey(run integrationapi.Run) string { return fmt.Sprint(run.ID, run.CID, run.State) }
 
 // newAttempt returns the latest attempt that no earlier run of the case has seen.
-func (c *caseSite) newAttempt() (latest integrations.Run, all []integrations.Run) {
-	var activity integrations.Activity
+func (c *caseSite) newAttempt() (latest integrationapi.Run, all []integrationapi.Run) {
+	var activity integrationapi.Activity
 	c.get("/runs", &activity)
 	for _, run := range activity.Runs {
 		if !c.seen[attemptKey(run)] && run.Updated.After(latest.Updated) {
@@ -41,7 +41,7 @@ func (c *caseSite) conclude(state, failure string) caseOutcome {
 	for _, run := range all {
 		c.seen[attemptKey(run)] = true
 	}
-	if attempt.State == integrations.RunFailed {
+	if attempt.State == integrationapi.RunFailed {
 		c.failure = attempt.CID
 	}
 	return caseOutcome{state: cmp.Or(state, attempt.State), error: cmp.Or(attempt.Error, failure), attempt: attempt}
@@ -51,7 +51,7 @@ func (c *caseSite) conclude(state, failure string) caseOutcome {
 func (c *caseSite) outcomeOfCall(response string) caseOutcome {
 	outcome := c.conclude("", "")
 	if outcome.state == "" {
-		outcome.state, outcome.error = integrations.RunFailed, response
+		outcome.state, outcome.error = integrationapi.RunFailed, response
 	}
 	outcome.response = response
 	return outcome
@@ -72,12 +72,12 @@ func (c *caseSite) awaitMessage(run caseRun) (outcome caseOutcome) {
 	testkit.Succeeds(c.t, func() error {
 		failed := slices.DeleteFunc(c.failedMessages(), func(m client.Message) bool { return c.seen[m.ID] })
 		switch attempt, _ := c.newAttempt(); {
-		case attempt.State == integrations.RunDone:
+		case attempt.State == integrationapi.RunDone:
 			outcome = c.conclude("", "")
-		case attempt.State == integrations.RunFailed && run.State == stateWaiting && len(failed) == 0:
+		case attempt.State == integrationapi.RunFailed && run.State == stateWaiting && len(failed) == 0:
 			outcome = c.conclude(stateWaiting, "")
-		case attempt.State != integrations.RunRunning && len(failed) > 0:
-			outcome = c.conclude(integrations.RunFailed, failed[0].Error)
+		case attempt.State != integrationapi.RunRunning && len(failed) > 0:
+			outcome = c.conclude(integrationapi.RunFailed, failed[0].Error)
 			c.failure = failed[0].CID
 		default:
 			return fmt.Errorf("%s has not ended; its last attempt is %+v", c.step, attempt)
@@ -97,7 +97,7 @@ func (c *caseSite) awaitJob(run caseRun, isStarted func(client.Run) bool) (outco
 		switch attempt, _ := c.newAttempt(); {
 		case i >= 0 && slices.Contains([]string{"done", "failed", "timed_out", "unknown", "skipped"}, runs[i].State):
 			outcome = c.conclude(runs[i].State, runs[i].Reason)
-		case attempt.State == integrations.RunFailed && run.State == stateWaiting:
+		case attempt.State == integrationapi.RunFailed && run.State == stateWaiting:
 			outcome = c.conclude(stateWaiting, "")
 		default:
 			return fmt.Errorf("%s has not ended; its last attempt is %+v, and the job's runs are %+v", c.step, attempt, runs)
@@ -114,11 +114,11 @@ func (c *caseSite) act(run caseRun) caseOutcome {
 	var state, failure string
 	switch run.Action {
 	case "confirm":
-		confirmed := kittest.Must(client.Call(c.t.Context(), c.API, integrations.ConfirmRemoval, c.removalDecision()))(c.t)
+		confirmed := kittest.Must(client.Call(c.t.Context(), c.API, integrationapi.ConfirmRemoval, c.removalDecision()))(c.t)
 		state, failure = confirmed.Outcome, confirmed.Error
 	case "decline":
-		kittest.Must(client.Call(c.t.Context(), c.API, integrations.DeclineRemoval, c.removalDecision()))(c.t)
-		state = integrations.RunDone
+		kittest.Must(client.Call(c.t.Context(), c.API, integrationapi.DeclineRemoval, c.removalDecision()))(c.t)
+		state = integrationapi.RunDone
 	case "resend":
 		request := client.Resend{IDs: []string{c.messageToResend(run.Line)}, Key: rand.Text()}
 		if run.Input != nil {

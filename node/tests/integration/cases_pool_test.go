@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // casePool starts nodes and servers on first use, and lends them to the cases.
@@ -54,8 +54,8 @@ func (p *casePool) lendNode(s *site) {
 	s.Node, s.admin = lent.Node, lent.admin
 	s.T = s.t
 	s.t.Cleanup(func() {
-		request := wire.NameAndBody[integrations.DeleteRequest]{Name: s.name, Body: integrations.DeleteRequest{Force: true}}
-		if _, err := client.Call(p.owner.Context(), s.API, integrations.DeleteIntegration, request); err != nil || s.t.Failed() {
+		request := wire.NameAndBody[integrationapi.DeleteRequest]{Name: s.name, Body: integrationapi.DeleteRequest{Force: true}}
+		if _, err := client.Call(p.owner.Context(), s.API, integrationapi.DeleteIntegration, request); err != nil || s.t.Failed() {
 			_ = s.Stop() // its integration could reach the partners of the next case
 			return
 		}

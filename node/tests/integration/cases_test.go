@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // caseRoot has the cases, and the README that describes their format.
@@ -61,10 +61,10 @@ type caseSite struct {
 	partners   *casePartners
 	sender     caseSender
 
-	seen    map[string]bool               // attempts, failed messages and rejected records of earlier runs
-	records []integrations.RejectedRecord // rejected by earlier runs, oldest first
-	ids     map[string]string             // of requests, mails and removals, by the label that the case gives them
-	failure string                        // correlation ID of the last failed run
+	seen    map[string]bool                 // attempts, failed messages and rejected records of earlier runs
+	records []integrationapi.RejectedRecord // rejected by earlier runs, oldest first
+	ids     map[string]string               // of requests, mails and removals, by the label that the case gives them
+	failure string                          // correlation ID of the last failed run
 }
 
 func runCase(t *testing.T, pool *casePool, folder caseFolder, kind string) {

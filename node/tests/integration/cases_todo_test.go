@@ -8,17 +8,17 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
-func (c *caseSite) todoItems() []todo.TodoItem {
-	list := kittest.Must(client.Call(c.t.Context(), c.API, todo.ListTodoWithContent, wire.None{}))(c.t)
-	return slices.DeleteFunc(list.Items, func(item todo.TodoItem) bool { return item.Service != c.name+".run" && item.Subject != c.name })
+func (c *caseSite) todoItems() []todoapi.TodoItem {
+	list := kittest.Must(client.Call(c.t.Context(), c.API, todoapi.ListTodoWithContent, wire.None{}))(c.t)
+	return slices.DeleteFunc(list.Items, func(item todoapi.TodoItem) bool { return item.Service != c.name+".run" && item.Subject != c.name })
 }
 
 // awaitRemoval returns the question of a mirror.
-func (c *caseSite) awaitRemoval() (removal *integrations.Removal) {
+func (c *caseSite) awaitRemoval() (removal *integrationapi.Removal) {
 	testkit.Eventually(c.t, c.step+": a removal awaits a decision", func() bool {
 		for _, item := range c.todoItems() {
 			if item.Removal != nil {
@@ -30,9 +30,9 @@ func (c *caseSite) awaitRemoval() (removal *integrations.Removal) {
 	return removal
 }
 
-func (c *caseSite) removalDecision() wire.NameAndBody[integrations.RemovalDecision] {
+func (c *caseSite) removalDecision() wire.NameAndBody[integrationapi.RemovalDecision] {
 	c.awaitFailure()
-	return wire.NameAndBody[integrations.RemovalDecision]{Name: c.name, Body: integrations.RemovalDecision{ID: c.awaitRemoval().ID}}
+	return wire.NameAndBody[integrationapi.RemovalDecision]{Name: c.name, Body: integrationapi.RemovalDecision{ID: c.awaitRemoval().ID}}
 }
 
 func (c *caseSite) checkRemoval(want *caseRemoval) {
@@ -57,12 +57,12 @@ func (c *caseSite) checkTodo(run caseRun) {
 	}
 	if run.Todo == nil {
 		// These follow from the rejections, failures and deployments that the case states.
-		implied := []string{todo.KindRejectedRecords, todo.KindFailedMessages, todo.KindChangedInput, todo.KindAffectedInputs}
+		implied := []string{todoapi.KindRejectedRecords, todoapi.KindFailedMessages, todoapi.KindChangedInput, todoapi.KindAffectedInputs}
 		if run.Removal != nil {
-			implied = append(implied, todo.KindRemoval)
+			implied = append(implied, todoapi.KindRemoval)
 		}
 		if run.NotRemoved != "" {
-			implied = append(implied, todo.KindNotRemoved)
+			implied = append(implied, todoapi.KindNotRemoved)
 		}
 		c.compareLists("todo", slices.DeleteFunc(kinds(), func(kind string) bool { return slices.Contains(implied, kind) }), nil)
 		return

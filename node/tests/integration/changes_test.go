@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // The parts of testdata/changes.yaml.
@@ -70,7 +70,7 @@ func (s *site) dropStock(rows string) {
 func (s *site) passes(partner *changesAPI, rows, want string) {
 	s.t.Helper()
 	s.dropStock(rows)
-	if run := s.await(integrations.RunDone, integrations.RunFailed); run.State != integrations.RunDone {
+	if run := s.await(integrationapi.RunDone, integrationapi.RunFailed); run.State != integrationapi.RunDone {
 		s.t.Fatalf("%s: got the run %+v", rows, run)
 	}
 	s.equal("accepted of "+rows, partner.take(), want)
@@ -78,13 +78,13 @@ func (s *site) passes(partner *changesAPI, rows, want string) {
 
 func (s *site) remembered() int {
 	s.t.Helper()
-	return kittest.Must(client.Call(s.t.Context(), s.API, integrations.ShowIntegrationMemory, wire.Name{Name: s.name}))(s.t).Keys
+	return kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.ShowIntegrationMemory, wire.Name{Name: s.name}))(s.t).Keys
 }
 
 func (s *site) forgetKeys(n *nodetest.Node, key ...string) int {
 	s.t.Helper()
-	in := wire.NameAndBody[integrations.ForgetRequest]{Name: s.name, Body: integrations.ForgetRequest{All: len(key) == 0, Key: key}}
-	return kittest.Must(client.Call(s.t.Context(), n.API, integrations.ForgetIntegrationKeys, in))(s.t).Keys
+	in := wire.NameAndBody[integrationapi.ForgetRequest]{Name: s.name, Body: integrationapi.ForgetRequest{All: len(key) == 0, Key: key}}
+	return kittest.Must(client.Call(s.t.Context(), n.API, integrationapi.ForgetIntegrationKeys, in))(s.t).Keys
 }
 
 func TestChanges(t *testing.T) {
@@ -116,21 +116,21 @@ func changesAfterRejections(s *site) {
 // saveEdited saves an edit of the integration, and returns the notice of its dry run.
 func (s *site) saveEdited(forget bool, edit func(*model.Model)) string {
 	s.t.Helper()
-	opened := kittest.Must(client.Call(s.t.Context(), s.API, integrations.OpenIntegration, wire.Name{Name: s.name}))(s.t)
+	opened := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
 	edit(&opened.Model)
-	in := wire.Body[integrations.SaveRequest]{Body: integrations.SaveRequest{Model: opened.Model, Base: opened.Base, DryRun: true, Forget: forget}}
-	planned := kittest.Must(client.Call(s.t.Context(), s.API, integrations.SaveIntegration, in))(s.t)
+	in := wire.Body[integrationapi.SaveRequest]{Body: integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base, DryRun: true, Forget: forget}}
+	planned := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.SaveIntegration, in))(s.t)
 	in.Body.DryRun = false
-	kittest.Must(client.Call(s.t.Context(), s.API, integrations.SaveIntegration, in))(s.t)
+	kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.SaveIntegration, in))(s.t)
 	return fmt.Sprint(planned.Memory)
 }
 
 func changesAfterEdits(s *site) {
 	partner := s.deployChanges("changes-edited")
 	s.passes(partner, "A=1", "A=1")
-	opened := kittest.Must(client.Call(s.t.Context(), s.API, integrations.OpenIntegration, wire.Name{Name: s.name}))(s.t)
-	request := integrations.PreviewRequest{Model: opened.Model, Sample: &integrations.Sample{Content: []byte("sku;qty\nA;1\nA;1\nB;1\n")}}
-	preview := kittest.Must(client.Call(s.t.Context(), s.API, integrations.PreviewIntegration, wire.Body[integrations.PreviewRequest]{Body: request}))(s.t)
+	opened := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
+	request := integrationapi.PreviewRequest{Model: opened.Model, Sample: &integrationapi.Sample{Content: []byte("sku;qty\nA;1\nA;1\nB;1\n")}}
+	preview := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.PreviewIntegration, wire.Body[integrationapi.PreviewRequest]{Body: request}))(s.t)
 	s.equal("preview and keys", []int{preview.Data.Steps[0].Count, preview.Data.Counts.Skipped, s.remembered()}, "[2 1 1]")
 
 	s.equal("notice", s.saveEdited(false, func(m *model.Model) { m.Targets[0].HTTP.Path = "/a" }), "&{1 outdated}")
@@ -153,7 +153,7 @@ func changesThroughLifeCycle(s *site) {
 
 	s.saveEdited(false, func(m *model.Model) { m.Service = "changes-renamed.run" })
 	s.passes(partner, "A=1 B=2", "B=2")
-	s.must(s.API.DeleteIntegration(ctx, s.name, integrations.DeleteRequest{}, new(integrations.Deletion)))
+	s.must(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, new(integrationapi.Deletion)))
 	s.passes(s.deployChanges("changes-kept"), "A=1 B=2", "A=1 B=2")
 }
 

@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const directChannel = "channel: {method: POST, path: /direct}"
@@ -77,12 +77,12 @@ func pauseEverywhere(s *site, other *nodetest.Node) {
 
 	_, err := s.API.Merge(ctx, s.promotion("name: copy", "name: promoted"))
 	s.must(err)
-	var opened integrations.Opened
+	var opened integrationapi.Opened
 	s.must(s.API.OpenIntegration(ctx, s.name, &opened))
 	s.equal("target and state", []any{opened.Model.Targets[0].Name, s.summary().State}, "[promoted paused]")
 	s.responds("promoted", http.StatusServiceUnavailable, s.Node, other)
 
-	s.must(s.API.DeleteIntegration(ctx, s.name, integrations.DeleteRequest{Force: true}, nil)) // the other node may not have reported the end of a run
+	s.must(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{Force: true}, nil)) // the other node may not have reported the end of a run
 	s.deployManaged("direct", directChannel)
 	s.responds("recreated", http.StatusOK, s.Node, other)
 }

@@ -10,8 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/channels"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -100,11 +100,11 @@ func (s *site) reads(w markedWork) map[string][]request {
 		"resendMessages": append(
 			bodies(w.messages, func(id string) api.Resend { return api.Resend{IDs: []string{id}, DryRun: true, Edit: true} }),
 			request{body: api.Resend{Query: &api.MessageQuery{Unresolved: true}, DryRun: true}}),
-		"analyzeSample": bodies(w.samples, func(id string) integrations.AnalyzeRequest {
-			return integrations.AnalyzeRequest{Model: w.model, Sample: integrations.Sample{Message: id}}
+		"analyzeSample": bodies(w.samples, func(id string) integrationapi.AnalyzeRequest {
+			return integrationapi.AnalyzeRequest{Model: w.model, Sample: integrationapi.Sample{Message: id}}
 		}),
-		"previewIntegration": bodies(w.samples, func(id string) integrations.PreviewRequest {
-			return integrations.PreviewRequest{Model: w.model, Sample: &integrations.Sample{Message: id}}
+		"previewIntegration": bodies(w.samples, func(id string) integrationapi.PreviewRequest {
+			return integrationapi.PreviewRequest{Model: w.model, Sample: &integrationapi.Sample{Message: id}}
 		}),
 		"startRehearsal":  {{body: packageChange("marked", markedCode)}}, // it affects nothing, so it does not keep running
 		"showRehearsal":   fills(w.rehearsal),
@@ -155,7 +155,7 @@ func (s *site) actions(w markedWork) []action {
 	empty := struct{}{}
 	return []action{
 		{"invoke", []request{{fill: "accept", body: empty}}},
-		{"sendMessage", []request{{fill: "accept", body: channels.ChannelMessage{Content: []byte("{}"), Headers: map[string]string{"Content-Type": "application/json"}}}}},
+		{"sendMessage", []request{{fill: "accept", body: channelapi.ChannelMessage{Content: []byte("{}"), Headers: map[string]string{"Content-Type": "application/json"}}}}},
 		{"publish", []request{{fill: "queue", body: api.Publish{Body: []byte("{}")}}}},
 		{"runJob", []request{{fill: "nightly", body: empty}}},
 		{"pauseJob", []request{{fill: "nightly", body: empty}}},
@@ -179,7 +179,7 @@ func (s *site) actions(w markedWork) []action {
 		{"moveSubscription", []request{{fill: subscription, body: empty}}},
 		{"purgeSubscription", []request{{fill: subscription, body: empty}}},
 		{"runIntegration", fills("stock")},
-		{"forgetIntegrationKeys", []request{{fill: "stock", body: integrations.ForgetRequest{All: true}}}},
+		{"forgetIntegrationKeys", []request{{fill: "stock", body: integrationapi.ForgetRequest{All: true}}}},
 		{"decideUnconfirmedKeys", []request{{fill: "stock", body: empty}}},
 		{"confirmRemoval", []request{{fill: "stock", body: empty}}},
 		{"resumeConsumer", []request{{fill: "stock", body: empty}}},

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -52,13 +52,13 @@ export const other = service({ name: "other", handle: () => "` + text + `" });`)
 	})})
 	add("rollbackService", request{fill: "other", body: api.RollbackService{}})
 	add("previewSample", request{body: api.SampleRequest{Channel: raw(`{"method": "POST", "path": "/accept", "service": "accept", "body": "json"}`), Name: "a.json", Sample: []byte("{}")}})
-	add("starterCode", request{body: integrations.CodeRequest{Name: "starter", Language: "typescript", Target: "http", Connection: "partner"}})
+	add("starterCode", request{body: integrationapi.CodeRequest{Name: "starter", Language: "typescript", Target: "http", Connection: "partner"}})
 	all = append(all, action{"describeTarget", []request{
-		{body: integrations.DescribeRequest{Model: w.model, Target: new(0)}},
-		{body: integrations.DescribeRequest{Model: w.model, Target: new(0), Sample: &integrations.Sample{Message: w.samples[0]}, Match: true}, rejected: true},
+		{body: integrationapi.DescribeRequest{Model: w.model, Target: new(0)}},
+		{body: integrationapi.DescribeRequest{Model: w.model, Target: new(0), Sample: &integrationapi.Sample{Message: w.samples[0]}, Match: true}, rejected: true},
 	}})
-	opened := kittest.Must(client.Call(s.t.Context(), s.API, integrations.OpenIntegration, wire.Name{Name: "stock"}))(s.t)
-	add("saveIntegration", request{body: integrations.SaveRequest{Model: opened.Model, Base: opened.Base, DryRun: true, Overwrite: true}})
+	opened := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.OpenIntegration, wire.Name{Name: "stock"}))(s.t)
+	add("saveIntegration", request{body: integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base, DryRun: true, Overwrite: true}})
 	reject("", "describeWSDL generateClient parseRegisterList connectMailbox")
 
 	add("ping", request{fill: "outgoing/rows"})

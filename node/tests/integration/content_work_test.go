@@ -17,9 +17,9 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/invocations"
-	"signalbox.internal/node/wire/rehearsals"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/invocationapi"
+	"signalbox.internal/node/wire/rehearsalapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // markedCode contains no mark, because every role can read source code.
@@ -108,7 +108,7 @@ func (s *site) sendMarks() markedWork {
 	kittest.Must(s.API.Publish(ctx, "queue", client.Publish{Body: []byte(`{"fail": true, "note": "MARK-letter", "patient": "KEY-letter"}`)}))(s.t)
 	kittest.Must(s.API.Publish(ctx, "queue", client.Publish{Body: []byte(`{"note": "MARK-queued"}`), Delay: "1h"}))(s.t)
 	work := markedWork{jobRun: kittest.Must(s.API.RunJob(ctx, "nightly", []byte(`{"note": "MARK-job"}`)))(s.t).ID}
-	started := kittest.Must(client.Call(ctx, s.API, invocations.Invoke, invocations.InvokeInput{Name: "accept", Async: true, Body: []byte(`{"note": "MARK-invoked"}`)}))(s.t)
+	started := kittest.Must(client.Call(ctx, s.API, invocationapi.Invoke, invocationapi.InvokeInput{Name: "accept", Async: true, Body: []byte(`{"note": "MARK-invoked"}`)}))(s.t)
 	var invocation api.Started
 	s.must(json.Unmarshal(started.Body, &invocation))
 	work.invocation = invocation.CID
@@ -126,7 +126,7 @@ func (s *site) book(part string) string {
 }
 
 // markedChange drops the note from the response, so the example of its rehearsal has the note.
-func markedChange() rehearsals.Request {
+func markedChange() rehearsalapi.Request {
 	return packageChange("marked", strings.Replace(markedCode, "return o;", "return {};", 1))
 }
 
@@ -147,7 +147,7 @@ func (s *site) startMarkedRuns() {
 		s.Do(http.MethodPost, "/order", body, "Content-Type", "application/json")
 	}
 	signal := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "order", ID: "waiting"}}, Signal: "noted", Data: []byte(`"MARK-signal"`)}
-	kittest.Must(client.Call(ctx, s.API, workflows.SignalWorkflowRuns, wire.Body[api.WorkflowAction]{Body: signal}))(s.t)
+	kittest.Must(client.Call(ctx, s.API, workflowapi.SignalWorkflowRuns, wire.Body[api.WorkflowAction]{Body: signal}))(s.t)
 	for _, id := range markedRuns {
 		testkit.Succeeds(s.t, func() error {
 			run, err := s.API.WorkflowRun(ctx, "order", id)

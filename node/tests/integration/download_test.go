@@ -13,7 +13,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const priceList = "sku,price\nKöln,1.50\nB,2\n"
@@ -66,11 +66,11 @@ func TestEditorDownload(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	serve := s.switchable("")
-	fetch := func(card string, h http.HandlerFunc) (*draft, integrations.Analysis) {
+	fetch := func(card string, h http.HandlerFunc) (*draft, integrationapi.Analysis) {
 		serve(h)
 		d := newDraft(t, s.Node, card)
 		d.set(`{"source":{"request":{"connection":"api","path":"/export"}}}`)
-		return d, d.analyze(integrations.Sample{Fetch: true}, nil)
+		return d, d.analyze(integrationapi.Sample{Fetch: true}, nil)
 	}
 	book := excelize.NewFile()
 	s.must(book.SetSheetCol("Sheet1", "A1", &[]string{"sku", "A"}))
@@ -137,7 +137,7 @@ func TestLinksInAList(t *testing.T) {
 			s.hasRows(db, "SELECT count(*) FROM items", "2")
 			d := newDraft(s.t, s.Node, "api-to-table")
 			d.set(`{"source":{"request":{"connection":"api","path":"/items"}}}`)
-			d.has(d.analyze(integrations.Sample{Fetch: true}, nil), c.proposed, `"records":"items[]"`, `{\"id\":2`)
+			d.has(d.analyze(integrationapi.Sample{Fetch: true}, nil), c.proposed, `"records":"items[]"`, `{\"id\":2`)
 		})
 	}
 	s.deploy("pages", paging, "style: link", "items[]", "entry[]")

@@ -19,7 +19,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // stockAPI rejects the quantity 0, and records what it accepts.
@@ -103,7 +103,7 @@ func (s *site) becomes(what, want string, read func() (any, error)) {
 func (s *site) totals(want string) {
 	s.t.Helper()
 	s.becomes("totals", want, func() (any, error) {
-		var a integrations.Activity
+		var a integrationapi.Activity
 		err := s.API.IntegrationRuns(s.t.Context(), s.name, &a)
 		page, listErr := s.API.Messages(s.t.Context(), client.MessageQuery{Service: s.name + ".run", Unresolved: true})
 		total := fmt.Sprintf("{%d %d %d %d}", a.Total.Read, a.Total.Written, a.Total.Skipped, a.Total.Rejected)
@@ -144,11 +144,11 @@ func (s *site) findings(want string) {
 }
 
 // analyze opens a stored input in the editor.
-func (s *site) analyze(id string) (out integrations.Analysis) {
+func (s *site) analyze(id string) (out integrationapi.Analysis) {
 	s.t.Helper()
-	var opened integrations.Opened
+	var opened integrationapi.Opened
 	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
-	s.must(s.API.EditIntegration(s.t.Context(), "analyze", integrations.AnalyzeRequest{Model: opened.Model, Sample: integrations.Sample{Message: id}}, &out))
+	s.must(s.API.EditIntegration(s.t.Context(), "analyze", integrationapi.AnalyzeRequest{Model: opened.Model, Sample: integrationapi.Sample{Message: id}}, &out))
 	return out
 }
 
@@ -178,7 +178,7 @@ func TestLedger(t *testing.T) {
 		partner := s.deployStock("nightly", failsOnce(http.StatusInternalServerError),
 			stockFrom(`job: {interval: 1h, retries: 0, start: '2099-01-01 00:00', payload: [{sku: A, qty: 1}, {sku: A, qty: 0}, {sku: B, qty: 2}]}`)...)
 		s.runJob()
-		s.await(integrations.RunDone)
+		s.await(integrationapi.RunDone)
 		s.totals("{3 2 0 1} runs=1 records=1 messages=1")
 		s.resend(s.rejected(2, "422"), `{"sku":"A","qty":5}`)
 		s.totals("{3 3 0 0} runs=1 records=0 messages=0")
@@ -210,7 +210,7 @@ func testRejectedRecords(s *site, other *nodetest.Node) {
 	}
 	var lines []int
 	for query := (url.Values{"limit": {"2"}}); !query.Has("after") || query.Get("after") != ""; {
-		var page integrations.RejectedRecords
+		var page integrationapi.RejectedRecords
 		err := other.API.RejectedRecords(ctx, s.name, query, &page)
 		s.must(err)
 		for _, r := range page.Items {
@@ -275,7 +275,7 @@ func testCorrectedFile(s *site) {
 	filler := strings.Repeat("F;none\n", 1000)
 	s.drop("a.csv", "sku;qty\nE1;1\nE2;x\nE3;y\n"+filler+"BAD;4\n")
 	s.correctFile("sku;qty\nE1;1\nE2;x\n" + filler + "E4;4\n")
-	s.await(integrations.RunDone)
+	s.await(integrationapi.RunDone)
 	s.equal("accepted", partner, "E1=1 E4=4")
 	s.timeline("E1", "written")
 	page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Key: "E1"})
@@ -292,7 +292,7 @@ func testChangedInput(s *site) {
 	s.drop("a.csv", "sku;amount\nR1;1\n")
 	s.failed("qty")
 	s.findings("unresolved: 1, missing: qty")
-	var activity integrations.Activity
+	var activity integrationapi.Activity
 	err := s.API.IntegrationRuns(s.t.Context(), s.name, &activity)
 	s.must(err)
 	s.equal("new fields", s.analyze(activity.Changed.Input).Added, "[amount]")
@@ -327,7 +327,7 @@ func testStopAtCheckpoint(s *site) {
 	s.becomes("the first request", "true", func() (any, error) { return started.Load(), nil })
 	enable(false)
 	close(proceed)
-	s.await(integrations.RunInterrupted)
+	s.await(integrationapi.RunInterrupted)
 	s.equal("accepted before the stop", partner, "A=1")
 	enable(true)
 	s.totals("{3 3 0 0} runs=1 records=0 messages=0")

@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 type object = map[string]any
@@ -161,10 +161,10 @@ func lookUpUnparsableKeys(s *site, db database) {
 	m, err := generate.Parse([]byte(strings.NewReplacer("customers", "numbers", "table: orders", "table: previewed").Replace(s.read("testdata", "lookup.yaml"))))
 	s.must(err)
 	s.Apply("{kind: outgoing, name: inbox, spec: {type: folder, folder: {root: inbox}}}")
-	sample := &integrations.Sample{Content: []byte("id;customer\n1;x\n" + numbered(6, "%d;%[1]d\n", ""))}
-	var preview integrations.Preview
-	s.must(s.API.EditIntegration(s.t.Context(), "preview", integrations.PreviewRequest{Model: m, Sample: sample}, &preview))
-	if preview.Data == nil || preview.Data.Counts != (integrations.PreviewCounts{Read: 7, Written: 6, Rejected: 1}) {
+	sample := &integrationapi.Sample{Content: []byte("id;customer\n1;x\n" + numbered(6, "%d;%[1]d\n", ""))}
+	var preview integrationapi.Preview
+	s.must(s.API.EditIntegration(s.t.Context(), "preview", integrationapi.PreviewRequest{Model: m, Sample: sample}, &preview))
+	if preview.Data == nil || preview.Data.Counts != (integrationapi.PreviewCounts{Read: 7, Written: 6, Rejected: 1}) {
 		s.t.Errorf("got the preview %+v, %+v, %s; want 6 written records and one rejected", preview.Data, preview.Problems, preview.Error)
 	}
 }

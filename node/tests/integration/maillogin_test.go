@@ -24,8 +24,8 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/consents"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/consentapi"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -84,17 +84,17 @@ func (s *site) useMailbox() (*provider, *tokenServer) {
 
 func (s *site) signIn() {
 	s.t.Helper()
-	start := consents.ConsentStart{RedirectURI: "http://127.0.0.1:1/oidc/callback"}
-	flow, err := client.Call(s.t.Context(), s.API, consents.StartConsent, wire.NameAndBody[consents.ConsentStart]{Name: "office", Body: start})
+	start := consentapi.ConsentStart{RedirectURI: "http://127.0.0.1:1/oidc/callback"}
+	flow, err := client.Call(s.t.Context(), s.API, consentapi.StartConsent, wire.NameAndBody[consentapi.ConsentStart]{Name: "office", Body: start})
 	s.must(err)
-	finish := consents.ConsentFinish{Flow: flow.Flow, Response: url.Values{"state": {flow.State}, "code": {"code"}}.Encode()}
-	_, err = client.Call(s.t.Context(), s.API, consents.FinishConsent, wire.NameAndBody[consents.ConsentFinish]{Name: "office", Body: finish})
+	finish := consentapi.ConsentFinish{Flow: flow.Flow, Response: url.Values{"state": {flow.State}, "code": {"code"}}.Encode()}
+	_, err = client.Call(s.t.Context(), s.API, consentapi.FinishConsent, wire.NameAndBody[consentapi.ConsentFinish]{Name: "office", Body: finish})
 	s.must(err)
 }
 
 func (s *site) hasSignIn() bool {
 	s.t.Helper()
-	consent, err := client.Call(s.t.Context(), s.API, consents.ShowConsent, wire.Name{Name: "office"})
+	consent, err := client.Call(s.t.Context(), s.API, consentapi.ShowConsent, wire.Name{Name: "office"})
 	s.must(err)
 	return consent.Valid
 }
@@ -134,7 +134,7 @@ func (s *site) awaitHold(cause string) {
 func (s *site) awaitWritten(state string, written int) {
 	s.t.Helper()
 	s.becomes("runs", fmt.Sprintf("[%s %d]", state, written), func() (any, error) {
-		var activity integrations.Activity
+		var activity integrationapi.Activity
 		s.get("/runs", &activity)
 		var runs []any
 		for _, run := range activity.Runs {
@@ -174,7 +174,7 @@ func jobWaitsForPassword(s *site) {
 	s.deployExport(db, 4, changingRows, "", mailWithItem, toMark)
 	s.interruptAfter(p, "r2", func() { setPassword("wrong") })
 	s.awaitHold(base.CauseCredentialsRejected)
-	s.awaitWritten(integrations.RunRunning, 2)
+	s.awaitWritten(integrationapi.RunRunning, 2)
 
 	sessions, first := p.Sessions(), time.Now().Add(3*time.Second)
 	s.becomes("a renewed hold", "true", func() (any, error) {
@@ -186,7 +186,7 @@ func jobWaitsForPassword(s *site) {
 	setPassword("right")
 	s.totals("{4 4 0 0} runs=1 records=0 messages=0")
 	s.equal("mails", p.mailed(), "[r1 r2 r3 r4]")
-	s.awaitWritten(integrations.RunDone, 4)
+	s.awaitWritten(integrationapi.RunDone, 4)
 	s.equal("waits", s.summary().Waiting != nil, false)
 	s.hasMarked(db, "1", "2", "3", "4")
 }
@@ -201,7 +201,7 @@ func jobWaitsForSignIn(s *site) {
 	})
 	requests := tokens.count()
 	s.awaitHold(base.CauseConsentRevoked)
-	s.awaitWritten(integrations.RunRunning, 1)
+	s.awaitWritten(integrationapi.RunRunning, 1)
 	s.equal("further token requests", tokens.count()-requests, 0)
 	s.signIn()
 	s.done(3, 0, 0)
@@ -229,7 +229,7 @@ func TestUnfinishedRunCountsItsMails(t *testing.T) {
 			db, p := s.useDatabase("sqlite"), s.useProvider(mailtest.SMTPOptions{Recipient: busy}, "")
 			s.deployExport(db, 4, unmarked, "", c.targets...)
 			s.failJob("try again later")
-			s.awaitWritten(integrations.RunFailed, c.written)
+			s.awaitWritten(integrationapi.RunFailed, c.written)
 			s.equal("mails", p.mailed(), "[r1 r2]")
 		})
 	}
@@ -245,7 +245,7 @@ func TestUnfinishedRunCountsItsMails(t *testing.T) {
 		s.deployExport(db, 3, changingRows, "", mailWithItem)
 		s.runJob()
 		s.awaitHold(base.CauseMailQuota)
-		s.awaitWritten(integrations.RunRunning, 1)
+		s.awaitWritten(integrationapi.RunRunning, 1)
 		repaired := s.useProvider(mailtest.SMTPOptions{}, "")
 		s.totals("{3 3 0 0} runs=1 records=0 messages=0")
 		s.equal("mails", repaired.mailed(), "[r2 r3]")

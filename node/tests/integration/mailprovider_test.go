@@ -18,8 +18,8 @@ import (
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -96,13 +96,13 @@ func (s *site) unknownMails(want string) map[string]api.OnceRecord {
 	s.t.Helper()
 	found := map[string]api.OnceRecord{}
 	s.becomes("to do", want, func() (any, error) {
-		list, err := client.Call(s.t.Context(), s.API, todowire.ListTodoWithContent, struct{}{})
+		list, err := client.Call(s.t.Context(), s.API, todoapi.ListTodoWithContent, struct{}{})
 		var all []string
 		for _, item := range list.Items {
 			if !strings.HasPrefix(item.Service, s.name+".") {
 				continue
 			}
-			if item.Kind != todowire.KindOutcome {
+			if item.Kind != todoapi.KindOutcome {
 				all = append(all, item.Kind)
 			}
 			for _, o := range item.Outcomes {
@@ -170,7 +170,7 @@ func unconfirmedRecords(s *site) {
 	s.equal("resend before the decision", s.tryResend(s.rejected(2, "did not confirm"), client.Resend{}).Status, 422)
 	s.equal("mails", p.mailed(), "[a c]")
 
-	plain, err := client.Call(s.t.Context(), s.API, todowire.ListTodo, struct{}{})
+	plain, err := client.Call(s.t.Context(), s.API, todoapi.ListTodo, struct{}{})
 	s.must(err)
 	if strings.Contains(kittest.JSON(s.t, plain), "Invoice") {
 		s.t.Errorf("the list without content has a subject: %+v", plain)
@@ -333,7 +333,7 @@ export const run = service({ name: "notice.run", timeout: "2s", handle: (ctx) =>
 	s.deadLetter()
 	s.resolve(s.unknownMails("[b: Notice]")["b"], true)
 	s.equal("mails", p.mailed(), "[a b c]")
-	left, err := client.Call(s.t.Context(), s.API, outcomeswire.ListOnce, outcomeswire.ListOnceInput{Lost: true, Service: "notice.run"})
+	left, err := client.Call(s.t.Context(), s.API, outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true, Service: "notice.run"})
 	s.must(err)
 	s.equal("unknown outcomes", len(left.Items), 0)
 }

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func (s *site) deployManaged(name, trigger string, replacements ...string) {
@@ -21,9 +21,9 @@ func (s *site) deployManaged(name, trigger string, replacements ...string) {
 	s.deploy("managed", append(replacements, "NAME", name, "TRIGGER", trigger)...)
 }
 
-func (s *site) summary() integrations.Summary {
+func (s *site) summary() integrationapi.Summary {
 	s.t.Helper()
-	var out integrations.Summary
+	var out integrationapi.Summary
 	err := s.API.Integration(s.t.Context(), s.name, &out)
 	s.must(err)
 	return out
@@ -56,7 +56,7 @@ func TestPauseSurvivesSaveAndRestart(t *testing.T) {
 	s.deployManaged("queued", "channel: {method: POST, path: /queued, async: true}")
 	s.must(s.API.PauseIntegration(ctx, "direct"))
 	s.must(s.API.PauseIntegration(ctx, "queued"))
-	s.saveAgain(func(save *integrations.SaveRequest) { save.Model.Source.Channel["description"] = "changed" })
+	s.saveAgain(func(save *integrationapi.SaveRequest) { save.Model.Source.Channel["description"] = "changed" })
 	s.post(`{"n":1}`)
 	s.must(s.Stop())
 	s.Node = nodetest.Start(t, nodetest.Options{Dir: s.Dir})
@@ -68,8 +68,8 @@ func TestPauseSurvivesSaveAndRestart(t *testing.T) {
 	s.awaitChannel(api.ChannelPaused)
 	s.equal("a synchronous request", direct(), http.StatusServiceUnavailable)
 	s.equal("state and warning", []any{s.summary().State, s.warnedOf()}, "[paused true]")
-	var plan integrations.Deletion
-	err := s.API.DeleteIntegration(ctx, "queued", integrations.DeleteRequest{DryRun: true}, &plan)
+	var plan integrationapi.Deletion
+	err := s.API.DeleteIntegration(ctx, "queued", integrationapi.DeleteRequest{DryRun: true}, &plan)
 	s.must(err)
 	s.equal("the backlog in the warnings", strings.Contains(fmt.Sprint(plan.Warnings), "2 waiting messages"), true)
 	s.equal("files while paused", s.files("*.json"), "[]")
@@ -94,8 +94,8 @@ func TestManageIntegrations(t *testing.T) {
 }
 
 func (s *site) unfinished() (any, error) {
-	var plan integrations.Deletion
-	err := s.API.DeleteIntegration(s.t.Context(), s.name, integrations.DeleteRequest{DryRun: true}, &plan)
+	var plan integrationapi.Deletion
+	err := s.API.DeleteIntegration(s.t.Context(), s.name, integrationapi.DeleteRequest{DryRun: true}, &plan)
 	return plan.Unfinished, err
 }
 
@@ -109,18 +109,18 @@ func deleteRunning(s *site) {
 		return 0
 	})
 	s.drop("a.csv", "sku,qty\n"+numbered(300, "A,%d", "\n"))
-	s.await(integrations.RunRunning)
-	s.refused(s.API.DeleteIntegration(ctx, s.name, integrations.DeleteRequest{}, nil), "a.csv (running")
+	s.await(integrationapi.RunRunning)
+	s.refused(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, nil), "a.csv (running")
 	s.must(s.API.PauseIntegration(ctx, s.name))
 	testkit.Eventually(s.t, "the run is interrupted", func() bool {
 		select {
 		case proceed <- struct{}{}:
 		default:
 		}
-		return s.summary().Last.State == integrations.RunInterrupted
+		return s.summary().Last.State == integrationapi.RunInterrupted
 	})
-	s.refused(s.API.DeleteIntegration(ctx, s.name, integrations.DeleteRequest{}, nil), "a.csv (interrupted")
-	s.must(s.API.DeleteIntegration(ctx, s.name, integrations.DeleteRequest{Force: true}, nil))
+	s.refused(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, nil), "a.csv (interrupted")
+	s.must(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{Force: true}, nil))
 	s.totals("{0 0 0 0} runs=0 records=0 messages=0")
 }
 
@@ -134,7 +134,7 @@ func deleteFailed(s *site) {
 	s.becomes("unfinished runs", "[some.csv (failed, 1 written)]", s.unfinished)
 	_, err := s.API.Discard(s.t.Context(), api.Discard{IDs: []string{s.last.CID}})
 	s.must(err)
-	s.must(s.API.DeleteIntegration(s.t.Context(), s.name, integrations.DeleteRequest{}, nil))
+	s.must(s.API.DeleteIntegration(s.t.Context(), s.name, integrationapi.DeleteRequest{}, nil))
 }
 
 func recreateWebhook(s *site) {
@@ -146,7 +146,7 @@ func recreateWebhook(s *site) {
 		s.awaitFailedInputs(1)
 	}
 	deployAndFail()
-	s.must(s.API.DeleteIntegration(s.t.Context(), s.name, integrations.DeleteRequest{}, nil))
+	s.must(s.API.DeleteIntegration(s.t.Context(), s.name, integrationapi.DeleteRequest{}, nil))
 	deployAndFail()
 	s.becomes("orphaned messages", "[false true]", func() (any, error) {
 		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Service: "hook.run", Unresolved: true})
@@ -178,10 +178,10 @@ func pausedJob(s *site) {
 	s.must(s.API.RunIntegration(s.t.Context(), s.name))
 	s.done(1, 0, 0)
 	s.equal("state and next run", []any{s.summary().State, s.summary().Next.IsZero()}, "[paused true]")
-	s.saveAgain(func(save *integrations.SaveRequest) {
+	s.saveAgain(func(save *integrationapi.SaveRequest) {
 		save.Model.Source.Job, save.Model.Source.Channel = nil, map[string]any{"method": "POST", "path": "/nightly"}
 	})
-	s.equal("state with another source", s.summary().State, integrations.StatePaused)
+	s.equal("state with another source", s.summary().State, integrationapi.StatePaused)
 }
 
 func deleteWhole(s *site) {
@@ -193,15 +193,15 @@ func deleteWhole(s *site) {
 	s.deployManaged("old", "channel: {transport: file, connection: old.inbox}", ": out", ": old.outbox")
 	before, err := s.API.Status(ctx)
 	s.must(err)
-	err = s.API.DeleteIntegration(ctx, "old", integrations.DeleteRequest{Expect: []string{"service/old.run"}}, new(any))
+	err = s.API.DeleteIntegration(ctx, "old", integrationapi.DeleteRequest{Expect: []string{"service/old.run"}}, new(any))
 	s.refused(err, "nothing was deleted")
-	var out integrations.Deletion
-	err = s.API.DeleteIntegration(ctx, "old", integrations.DeleteRequest{}, &out)
+	var out integrationapi.Deletion
+	err = s.API.DeleteIntegration(ctx, "old", integrationapi.DeleteRequest{}, &out)
 	s.must(err)
 	s.equal("deleted, spared, revisions", []any{out.Deleted, out.Spared, out.Revision - before.Revision}, "[[channel/old service/old.run outgoing/old.inbox] [outgoing/old.outbox] 1]")
 	s.equal("the neighbor", s.Do(http.MethodPost, "/neighbor", `{"n":1}`, "Content-Type", "application/json").Status, http.StatusOK)
-	out = integrations.Deletion{}
-	err = s.API.DeleteIntegration(ctx, "neighbor", integrations.DeleteRequest{}, &out)
+	out = integrationapi.Deletion{}
+	err = s.API.DeleteIntegration(ctx, "neighbor", integrationapi.DeleteRequest{}, &out)
 	s.must(err)
 	s.equal("a connection with another name", out.Spared, "[outgoing/old.outbox]")
 }
@@ -212,8 +212,8 @@ func TestStarterCodeCopiesBytes(t *testing.T) {
 	s := &site{t: t, Node: nodetest.Start(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t)}})}
 	s.Apply(`{kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}`)
 	for _, language := range []string{"typescript", "python"} {
-		var code integrations.Code
-		err := s.API.StarterCode(s.t.Context(), integrations.CodeRequest{Name: language, Language: language, Target: "file", Connection: "out"}, &code)
+		var code integrationapi.Code
+		err := s.API.StarterCode(s.t.Context(), integrationapi.CodeRequest{Name: language, Language: language, Target: "file", Connection: "out"}, &code)
 		s.must(err)
 		_, err = s.API.Deploy(s.t.Context(), client.DeployRequest{Packages: []client.Package{{Name: language, Files: code.Files}}})
 		s.must(err)

@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const berlin = "Europe/Berlin"
@@ -89,37 +89,37 @@ func (b *builder) newModel(t *testing.T, name string, source model.Source) model
 
 func (b *builder) describe(t *testing.T, m model.Model) model.Model {
 	t.Helper()
-	var out integrations.Description
-	b.call(t, "integration-editor/describe", integrations.DescribeRequest{Model: m, Target: new(0)}, &out)
+	var out integrationapi.Description
+	b.call(t, "integration-editor/describe", integrationapi.DescribeRequest{Model: m, Target: new(0)}, &out)
 	return out.Model
 }
 
-func (b *builder) preview(t *testing.T, m model.Model, content string) integrations.Preview {
+func (b *builder) preview(t *testing.T, m model.Model, content string) integrationapi.Preview {
 	t.Helper()
-	var out integrations.Preview
-	b.call(t, "integration-editor/preview", integrations.PreviewRequest{Model: m, Sample: &integrations.Sample{Content: []byte(content)}}, &out)
+	var out integrationapi.Preview
+	b.call(t, "integration-editor/preview", integrationapi.PreviewRequest{Model: m, Sample: &integrationapi.Sample{Content: []byte(content)}}, &out)
 	return out
 }
 
 func (b *builder) save(t *testing.T, m model.Model, base string) string {
 	t.Helper()
-	var out integrations.Saved
-	b.call(t, "integration-editor/save", integrations.SaveRequest{Model: m, Base: base}, &out)
+	var out integrationapi.Saved
+	b.call(t, "integration-editor/save", integrationapi.SaveRequest{Model: m, Base: base}, &out)
 	return out.Base
 }
 
 // deliver returns the finished run of a new file.
-func (b *builder) deliver(t *testing.T, m model.Model, content string) (run integrations.Run) {
+func (b *builder) deliver(t *testing.T, m model.Model, content string) (run integrationapi.Run) {
 	t.Helper()
 	folder := filepath.Join(b.Dir, "files", m.Name)
 	kittest.Check(t, os.MkdirAll(folder, 0o700))
 	kittest.Check(t, os.WriteFile(filepath.Join(folder, ".new"), []byte(content), 0o600))
 	kittest.Check(t, os.Rename(filepath.Join(folder, ".new"), filepath.Join(folder, fmt.Sprintf("%d.%s", len(b.seen), m.Source.Format))))
 	testkit.Succeeds(t, func() error {
-		var activity integrations.Activity
+		var activity integrationapi.Activity
 		b.call(t, "integrations/"+m.Name+"/runs", nil, &activity)
 		for _, run = range activity.Runs {
-			if !b.seen[run.ID] && (run.State == integrations.RunDone || run.Error != "") {
+			if !b.seen[run.ID] && (run.State == integrationapi.RunDone || run.Error != "") {
 				b.seen[run.ID] = true
 				return nil
 			}

@@ -13,15 +13,15 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // draft does what the editor's page does.
 type draft struct {
-	integrations.SaveRequest
+	integrationapi.SaveRequest
 	t      *testing.T
 	n      *nodetest.Node
-	sample integrations.Sample
+	sample integrationapi.Sample
 }
 
 // editorNode starts a node with the SQLite connection shop, and a service that runs statements.
@@ -51,14 +51,14 @@ func awaitRows(t *testing.T, n *nodetest.Node, connection, sql, want string) {
 // newDraft starts from an item or a source of the gallery, and has its ID as its name.
 func newDraft(t *testing.T, n *nodetest.Node, id string) *draft {
 	t.Helper()
-	var gallery integrations.Gallery
+	var gallery integrationapi.Gallery
 	kittest.Check(t, n.API.IntegrationGallery(t.Context(), id, "Europe/Berlin", &gallery))
 	all := slices.Concat(gallery.Items, gallery.Sources)
-	start := all[slices.IndexFunc(all, func(s integrations.Starter) bool { return s.ID == id })]
+	start := all[slices.IndexFunc(all, func(s integrationapi.Starter) bool { return s.ID == id })]
 	if file, ok := start.Model.Source.Channel["file"].(map[string]any); ok {
 		file["settle"], file["every"] = "0s", "50ms"
 	}
-	return &draft{t: t, n: n, SaveRequest: integrations.SaveRequest{Model: start.Model, Definitions: start.Definitions}}
+	return &draft{t: t, n: n, SaveRequest: integrationapi.SaveRequest{Model: start.Model, Definitions: start.Definitions}}
 }
 
 // set merges JSON into the model.
@@ -82,19 +82,19 @@ func (d *draft) has(value any, wants ...string) {
 	}
 }
 
-func (d *draft) upload(name, content string) integrations.Analysis {
+func (d *draft) upload(name, content string) integrationapi.Analysis {
 	d.t.Helper()
-	return d.analyze(integrations.Sample{Name: name, Content: []byte(content)}, nil)
+	return d.analyze(integrationapi.Sample{Name: name, Content: []byte(content)}, nil)
 }
 
-func (d *draft) analyze(sample integrations.Sample, rename map[string]string) (out integrations.Analysis) {
+func (d *draft) analyze(sample integrationapi.Sample, rename map[string]string) (out integrationapi.Analysis) {
 	d.t.Helper()
-	d.post("analyze", integrations.AnalyzeRequest{Model: d.Model, Sample: sample, Detect: true, Rename: rename}, &out)
+	d.post("analyze", integrationapi.AnalyzeRequest{Model: d.Model, Sample: sample, Detect: true, Rename: rename}, &out)
 	d.Model, d.sample = out.Model, sample
 	return out
 }
 
-func (d *draft) describe(in integrations.DescribeRequest) (out integrations.Description) {
+func (d *draft) describe(in integrationapi.DescribeRequest) (out integrationapi.Description) {
 	d.t.Helper()
 	in.Model, in.Definitions, in.Sample = d.Model, d.Definitions, &d.sample
 	d.post("describe", in, &out)
@@ -103,26 +103,26 @@ func (d *draft) describe(in integrations.DescribeRequest) (out integrations.Desc
 }
 
 // preview describes all targets first. It omits the code, in which any expected text could occur.
-func (d *draft) preview() (out integrations.Preview) {
+func (d *draft) preview() (out integrationapi.Preview) {
 	d.t.Helper()
 	for i := range d.Model.Targets {
-		if got := d.describe(integrations.DescribeRequest{Target: &i}); got.Error != "" {
+		if got := d.describe(integrationapi.DescribeRequest{Target: &i}); got.Error != "" {
 			d.t.Errorf("target %d: %s", i, got.Error)
 		}
 	}
-	d.post("preview", integrations.PreviewRequest{Model: d.Model, Sample: &d.sample}, &out)
+	d.post("preview", integrationapi.PreviewRequest{Model: d.Model, Sample: &d.sample}, &out)
 	out.Files, out.Stages = nil, nil
 	return out
 }
 
-func (d *draft) save() (out integrations.Saved) {
+func (d *draft) save() (out integrationapi.Saved) {
 	d.t.Helper()
 	d.post("save", d.SaveRequest, &out)
-	d.SaveRequest = integrations.SaveRequest{Model: d.Model, Base: out.Base}
+	d.SaveRequest = integrationapi.SaveRequest{Model: d.Model, Base: out.Base}
 	return out
 }
 
-func (d *draft) dryRun() (out integrations.Saved) {
+func (d *draft) dryRun() (out integrationapi.Saved) {
 	d.t.Helper()
 	in := d.SaveRequest
 	in.DryRun = true
@@ -137,10 +137,10 @@ func (d *draft) saveFails(status int, want string) {
 	}
 }
 
-func (d *draft) open() (out integrations.Opened) {
+func (d *draft) open() (out integrationapi.Opened) {
 	d.t.Helper()
 	kittest.Check(d.t, d.n.API.OpenIntegration(d.t.Context(), d.Model.Name, &out))
-	d.SaveRequest, d.sample = integrations.SaveRequest{Model: out.Model, Base: out.Base}, integrations.Sample{}
+	d.SaveRequest, d.sample = integrationapi.SaveRequest{Model: out.Model, Base: out.Base}, integrationapi.Sample{}
 	return out
 }
 

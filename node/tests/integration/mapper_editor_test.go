@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestEditorGallery(t *testing.T) {
@@ -83,7 +83,7 @@ func TestEditorSamples(t *testing.T) {
 	d.has(d.preview(), `"PID-3.1":"4711","PID-3.4":"N"}`)
 	d = newDraft(t, n, "mqtt")
 	d.set(`{"source":{"channel":{"transport":"modbus","modbus":{"registers":{"pumps":"coil:0[2]"}},"readings":{"batch":"10s"}}}}`)
-	d.has(d.analyze(integrations.Sample{Fetch: true}, nil), `"path":"values.pumps[]"`, `"records":"readings[]"`)
+	d.has(d.analyze(integrationapi.Sample{Fetch: true}, nil), `"path":"values.pumps[]"`, `"records":"readings[]"`)
 	d = newDraft(t, n, "file-to-table")
 	d.upload("a.xml", "<orders><order><no>A</no></order></orders>")
 	d.preview()
@@ -91,7 +91,7 @@ func TestEditorSamples(t *testing.T) {
 	d.has(d.preview(), `"written":2`)
 	d.set(`{"steps":[{"name":"x","compute":{"expression":"("}}]}`)
 	d.has(d.preview(), `"at":"steps.0`)
-	if status, _ := admin(t, n, "integration-editor/describe", integrations.DescribeRequest{Model: d.Model, Target: new(1)}); status != 422 {
+	if status, _ := admin(t, n, "integration-editor/describe", integrationapi.DescribeRequest{Model: d.Model, Target: new(1)}); status != 422 {
 		t.Errorf("a target that does not exist: got %d", status)
 	}
 }
@@ -100,7 +100,7 @@ func TestEditorDescribes(t *testing.T) {
 	t.Parallel()
 	n := editorNode(t, "CREATE TABLE stock (sku TEXT PRIMARY KEY, qty INTEGER, note TEXT)",
 		"CREATE TABLE customers (code TEXT UNIQUE, id INTEGER AS (17))", "INSERT INTO customers VALUES ('C1')")
-	target, step := integrations.DescribeRequest{Target: new(0)}, integrations.DescribeRequest{Step: new(0)}
+	target, step := integrationapi.DescribeRequest{Target: new(0)}, integrationapi.DescribeRequest{Step: new(0)}
 	d := newDraft(t, n, "lookup")
 	d.upload("a.csv", "SKU;Qty;Note;Code\nA;1;x;C1\nB;2;y;C2\n")
 	d.set(`{"steps":[{"lookup":{"table":{"connection":"shop","table":"customers"}}}],"targets":[{"connection":"shop","sql":{"table":"stock","create":false}}]}`)
@@ -127,7 +127,7 @@ func TestEditorDescribes(t *testing.T) {
 	d.has(d.describe(target).Model, `"method":"PUT"`, `"to":"params.name","value":{"from":"name"}`)
 	d.has(d.preview(), `"json":{"qty":2}`)
 
-	d.Definitions = []integrations.NewDefinition{{Kind: "outgoing", Name: "erp", Spec: map[string]any{
+	d.Definitions = []integrationapi.NewDefinition{{Kind: "outgoing", Name: "erp", Spec: map[string]any{
 		"url": "https://erp.example", "soap": map[string]any{"wsdl": string(read(t, "../services/testdata/zato/stock.wsdl"))},
 	}}}
 	d.Model.Targets[0] = model.Target{Name: "erp", Connection: "erp", SOAP: &model.SOAP{}}
@@ -149,9 +149,9 @@ func TestEditorOnlyReads(t *testing.T) {
 	defer partner.Close()
 	n.Apply(fmt.Sprintf(`{kind: outgoing, name: api, spec: {url: %q, allow: [127.0.0.1]}}`, partner.URL))
 	d := newDraft(t, n, "api-to-table")
-	d.has(d.analyze(integrations.Sample{Fetch: true}, nil), "source.request.connection")
+	d.has(d.analyze(integrationapi.Sample{Fetch: true}, nil), "source.request.connection")
 	d.set(`{"source":{"request":{"connection":"api"}},"targets":[{"connection":"api","sql":null,"http":{"method":"POST"}}]}`)
-	d.has(d.analyze(integrations.Sample{Fetch: true}, nil), `"records":"items[]"`)
+	d.has(d.analyze(integrationapi.Sample{Fetch: true}, nil), `"records":"items[]"`)
 	d.has(d.preview(), `"written":2`)
 	d.set(`{"steps":[{"name":"x","compute":{"expression":"misspelled + 1"}}]}`)
 	d.has(d.preview(), "is not defined")
@@ -174,10 +174,10 @@ func TestEditorOnlyReadsPostgreSQL(t *testing.T) {
 
 func checkOnlyReads(d *draft, connection string, statements ...string) {
 	d.t.Helper()
-	var last integrations.Analysis
+	var last integrationapi.Analysis
 	for _, sql := range append(statements, "DROP TABLE stock", "SELECT 1; DELETE FROM stock", "/* all */ SELECT sku FROM stock") {
 		d.Model.Source.Query = &model.Query{Connection: connection, SQL: sql}
-		last = d.analyze(integrations.Sample{Fetch: true}, nil)
+		last = d.analyze(integrationapi.Sample{Fetch: true}, nil)
 	}
 	d.has(last, `[{\"sku\":\"A\"}]`)
 	d.Model.Source.Query.SQL = "SELECT misspelled FROM stock"

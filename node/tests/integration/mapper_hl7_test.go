@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestEditorHL7Lists(t *testing.T) {
@@ -19,10 +19,10 @@ func TestEditorHL7Lists(t *testing.T) {
 	d := newDraft(t, n, "hl7-to-table")
 	d.upload("", admission)
 	d.has(d.preview().Data.Targets, `"count":1`)
-	d.sample = integrations.Sample{Content: []byte(admission + "ZAB|y\n")}
+	d.sample = integrationapi.Sample{Content: []byte(admission + "ZAB|y\n")}
 	d.has(d.preview(), "ZAB: expected one segment, but found 2")
 	twice := d.sample
-	d.has(d.analyze(integrations.Sample{}, map[string]string{"ZAB": "ZAB[]"}), `"each":"ZAB[]"`)
+	d.has(d.analyze(integrationapi.Sample{}, map[string]string{"ZAB": "ZAB[]"}), `"each":"ZAB[]"`)
 	d.sample = twice
 	d.has(d.preview().Data.Targets, `"count":2`, `"y"`)
 
@@ -38,7 +38,7 @@ func TestEditorHL7Lists(t *testing.T) {
 	d.set(`{"targets":[{"name":"t","publish":{"broker":"topic","topic":"t"},"fields":[
 		{"to":"orders[].id","value":{"from":"OBR[].OBR-1"}},{"to":"orders[].values[]","value":{"from":"OBX[].OBX-1"}},
 		{"to":"all[].order","value":{"from":"OBR[].OBR-1"}},{"to":"all[].value","value":{"from":"OBX[].OBX-1"}}]}]}`)
-	var got integrations.Preview
-	d.post("preview", integrations.PreviewRequest{Model: d.Model, Sample: &d.sample}, &got)
+	var got integrationapi.Preview
+	d.post("preview", integrationapi.PreviewRequest{Model: d.Model, Sample: &d.sample}, &got)
 	d.has(got.Data, `[{"id":"R1","values":["a","b"]},{"id":"R2","values":["c"]}]`, `{"order":"R1","value":"b"}`)
 }

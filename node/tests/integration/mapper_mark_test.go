@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestEditorMapsOnlyTheKeyOfAMark(t *testing.T) {
@@ -15,7 +15,7 @@ func TestEditorMapsOnlyTheKeyOfAMark(t *testing.T) {
 	d := newDraft(t, n, "export-and-mark")
 	d.set(`{"on_invalid":"fail","source":{"query":{"connection":"shop","sql":"SELECT * FROM sales WHERE sent = 0"}}}`)
 	d.upload("", `[{"id":1,"amount":70,"sent":0}]`)
-	mark := integrations.DescribeRequest{Target: new(1)}
+	mark := integrationapi.DescribeRequest{Target: new(1)}
 	d.has(d.describe(mark).Model.Targets[1], `"connection":"shop"`)
 	for _, mode := range []string{"insert", "update"} {
 		target := &d.Model.Targets[1]

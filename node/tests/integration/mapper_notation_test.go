@@ -16,7 +16,7 @@ import (
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const (
@@ -61,7 +61,7 @@ func TestFileInAnotherNotation(t *testing.T) {
 		b.expect(t, m, zipOf(t, "no;due;amount\nZ;15/03/2027;1,5\n", englishInvoices), "2.csv has another notation", germanRows)
 		b.expect(t, m, "no;due;amount\nR7;03/04/2027;1.000\nR8;03/04/2027;12.50\n", `"1.000" in line 2 could be misread`, germanRows)
 
-		_, text := admin(t, b.Node, "integration-editor/preview", integrations.PreviewRequest{Model: m, Sample: &integrations.Sample{Content: []byte(englishInvoices)}})
+		_, text := admin(t, b.Node, "integration-editor/preview", integrationapi.PreviewRequest{Model: m, Sample: &integrationapi.Sample{Content: []byte(englishInvoices)}})
 		if !strings.Contains(text, "has another notation") {
 			t.Errorf("the preview does not fail like a run: %.500s", text)
 		}
@@ -155,8 +155,8 @@ func TestFileInAnotherNotation(t *testing.T) {
 		m.Targets[0].SQL.Create = true
 		analyze := func(want string) {
 			t.Helper()
-			var out integrations.Analysis
-			b.call(t, "integration-editor/analyze", integrations.AnalyzeRequest{Model: m, Sample: integrations.Sample{Content: []byte(sample)}, Detect: true}, &out)
+			var out integrationapi.Analysis
+			b.call(t, "integration-editor/analyze", integrationapi.AnalyzeRequest{Model: m, Sample: integrationapi.Sample{Content: []byte(sample)}, Detect: true}, &out)
 			var got []string
 			for _, question := range out.Questions {
 				got = append(got, question.At+" "+question.Code)

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // tenPerPage lists 26 items. start returns the index of a page's first one, and a flag or a header announces the others.
@@ -55,12 +55,12 @@ func TestEditorProposesPaging(t *testing.T) {
 			serve(c.api)
 			d := newDraft(s.t, s.Node, "api-to-table")
 			d.set(`{"source":{"request":{"connection":"api","path":"/items"` + c.chosen + `}}}`)
-			d.has(d.analyze(integrations.Sample{Fetch: true}, nil), c.want, `"records":"[{\"id\":1},`, `{\"id\":26}]"`)
+			d.has(d.analyze(integrationapi.Sample{Fetch: true}, nil), c.want, `"records":"[{\"id\":1},`, `{\"id\":26}]"`)
 		})
 	}
 
 	serve(tenPerPage("has_more", func(p param) int { return p("unusual") }))
-	for _, sample := range []integrations.Sample{{Fetch: true}, {Content: []byte(`{"items":[{"id":1}],"has_more":true}`)}} {
+	for _, sample := range []integrationapi.Sample{{Fetch: true}, {Content: []byte(`{"items":[{"id":1}],"has_more":true}`)}} {
 		d := newDraft(t, s.Node, "api-to-table")
 		d.set(`{"source":{"request":{"connection":"api","path":"/items"}}}`)
 		analysis := d.analyze(sample, nil)

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -39,10 +39,10 @@ func TestPreviewSample(t *testing.T) {
 		"other format":      {web + `"blob"`, "x", "", 422, []string{"body=blob"}},
 		"invalid setting":   {web + `"csv", "csv": {"date_format": "soon"}`, "a", "", 422, []string{"date_format"}},
 		"empty":             {table, "", "", 422, []string{"0 bytes"}},
-		"too large":         {table, strings.Repeat("a", trial.MaxSample+1), "", 422, []string{"2 MiB"}},
+		"too large":         {table, strings.Repeat("a", rehearse.MaxSample+1), "", 422, []string{"2 MiB"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			in := trial.SampleRequest{Channel: json.RawMessage(`{"service": "p.run", ` + c.channel + `}`), Sample: []byte(c.sample)}
+			in := rehearse.SampleRequest{Channel: json.RawMessage(`{"service": "p.run", ` + c.channel + `}`), Sample: []byte(c.sample)}
 			if c.code != "" {
 				in.Package = new(client.NewPackage("p", map[string][]byte{"main.ts": fmt.Appendf(nil, `import { service, t } from "@signalbox/sdk";
 					export const run = service({ name: "p.run", input: t.array(t.object({ a: t.decimal(), b: t.string() })), handle: (ctx, rows) => %s });`, c.code)}))

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // checkReport fetches a query into a workbook. The values of its text and decimal columns look alike.
@@ -18,8 +18,8 @@ func checkReport(t *testing.T, b *builder) {
 		Source:  model.Source{Job: map[string]any{"interval": "1h"}, Query: &model.Query{Connection: "db", SQL: "SELECT * FROM report ORDER BY art;"}},
 		Targets: []model.Target{{Name: "file", Connection: "out", File: &model.Output{Name: "report.xlsx", Format: "xlsx"}}},
 	}
-	var found integrations.Analysis
-	b.call(t, "integration-editor/analyze", integrations.AnalyzeRequest{Model: m, Sample: integrations.Sample{Fetch: true}, Detect: true}, &found)
+	var found integrationapi.Analysis
+	b.call(t, "integration-editor/analyze", integrationapi.AnalyzeRequest{Model: m, Sample: integrationapi.Sample{Fetch: true}, Detect: true}, &found)
 	const next = `[{"art":"0815","rate":"1.10","total":"1234567890123456789","price":"1.25","ratio":0.14285714285714285,"due":"2027-03-01"}]`
 	const want = `[{"art":"0815","rate":"1.10","total":1234567890123456789,"price":1.25,"ratio":0.14285714285714285,"due":"2027-03-01"}]`
 	data := b.preview(t, b.describe(t, found.Model), next).Data
@@ -45,9 +45,9 @@ func checkReportColumns(t *testing.T, b *builder, m model.Model) {
 	}[b.driver]
 	b.sql(t, "CREATE TABLE later (n decimal(9,3), "+c.columns+"); INSERT INTO later VALUES (NULL, "+c.sample+")")
 	m.Source.Zone, m.Source.Query.SQL = berlin, "SELECT * FROM later"
-	var found, again integrations.Analysis
-	b.call(t, "integration-editor/analyze", integrations.AnalyzeRequest{Model: m, Sample: integrations.Sample{Fetch: true}, Detect: true}, &found)
-	b.call(t, "integration-editor/analyze", integrations.AnalyzeRequest{Model: found.Model, Sample: integrations.Sample{Records: found.Records}}, &again)
+	var found, again integrationapi.Analysis
+	b.call(t, "integration-editor/analyze", integrationapi.AnalyzeRequest{Model: m, Sample: integrationapi.Sample{Fetch: true}, Detect: true}, &found)
+	b.call(t, "integration-editor/analyze", integrationapi.AnalyzeRequest{Model: found.Model, Sample: integrationapi.Sample{Records: found.Records}}, &again)
 	again.Model.Source.Decimal = "comma" // applies only to text columns
 	data := b.preview(t, b.describe(t, again.Model), `[{"n":"12.345",`+c.next+`}]`).Data
 	if got, want := fmt.Sprintf("%s", data.Targets[0].Records), `[{"n":12.345,`+c.want+`}]`; got != want {

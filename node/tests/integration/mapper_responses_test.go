@@ -6,7 +6,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestEditorOffersResponses(t *testing.T) {
@@ -22,12 +22,12 @@ func TestEditorOffersResponses(t *testing.T) {
 	const document = `{swagger: "2.0", host: crm.example, paths: {/accounts: {post: {operationId: create,
   responses: {201: {description: ok, schema: {type: object, properties: {id: {type: integer, readOnly: true}, tags: {type: array, items: {type: string}}}}}},
   parameters: [{in: body, name: b, schema: {type: object, properties: {company: {type: string}}}}]}}}}`
-	described := d.describe(integrations.DescribeRequest{Target: new(0), Document: document})
+	described := d.describe(integrationapi.DescribeRequest{Target: new(0), Document: document})
 	d.has(gjson.Get(described.Model.Targets[0].ResponseExample, "@ugly").Value(), `{"id":1001,"tags":["1001"]}`)
 
-	d.Definitions = []integrations.NewDefinition{{Kind: "outgoing", Name: "erp", Spec: map[string]any{
+	d.Definitions = []integrationapi.NewDefinition{{Kind: "outgoing", Name: "erp", Spec: map[string]any{
 		"url": "https://erp.example", "soap": map[string]any{"wsdl": string(read(t, "../services/testdata/zato/stock.wsdl"))},
 	}}}
 	d.Model.Targets[0] = model.Target{Name: "erp", Connection: "erp", SOAP: &model.SOAP{Operation: "Reserve"}, Response: "stock"}
-	d.has(d.describe(integrations.DescribeRequest{Target: new(0)}).Model.Targets[0].ResponseExample, "total")
+	d.has(d.describe(integrationapi.DescribeRequest{Target: new(0)}).Model.Targets[0].ResponseExample, "total")
 }

@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // A record has its ID, the number of its target, and a value for one of that target's columns, so that a rejection
@@ -115,7 +115,7 @@ func (r *roundTrip) check(t *testing.T, probes []probe) {
 	content := r.format.write(rows)
 	shown, run := r.shown(t, content), r.deliver(t, r.model, content)
 	stored := r.takeRows(t)
-	if want := (integrations.Counts{Read: int64(len(probes)), Written: int64(len(stored)), Rejected: int64(len(probes) - len(stored))}); run.Counts != want || run.Error != "" {
+	if want := (integrationapi.Counts{Read: int64(len(probes)), Written: int64(len(stored)), Rejected: int64(len(probes) - len(stored))}); run.Counts != want || run.Error != "" {
 		t.Fatalf("got the run %+v; want %+v", run, want)
 	}
 	for i, p := range probes {

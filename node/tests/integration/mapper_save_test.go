@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestEditorRepairsChangedInput(t *testing.T) {
@@ -27,14 +27,14 @@ func TestEditorRepairsChangedInput(t *testing.T) {
 
 	const changed = "zip;eMail\n01069;b@example.com\n"
 	d.deliver("b.csv", changed)
-	var activity integrations.Activity
+	var activity integrationapi.Activity
 	testkit.Succeeds(t, func() error {
 		if _, got := admin(t, n, "integrations/file-to-table/runs", nil); json.Unmarshal([]byte(got), &activity) != nil || activity.Changed == nil {
 			return fmt.Errorf("got %s; want a changed input", got)
 		}
 		return nil
 	})
-	found := d.analyze(integrations.Sample{Message: activity.Changed.Input}, nil)
+	found := d.analyze(integrationapi.Sample{Message: activity.Changed.Input}, nil)
 	d.has(found, `"renamed":{"email":"eMail"}`)
 	d.has(d.dryRun().Warnings, `\"email\"`)
 	d.analyze(d.sample, found.Renamed)
@@ -61,7 +61,7 @@ func TestEditorRespectsACreatedTable(t *testing.T) {
 	zip.Type, zip.Guessed = "integer", true
 	d.save()
 	d.deliver("b.xml", "<all><place><zip>10115</zip></place><place><zip>01067</zip></place></all>")
-	var rejected integrations.RejectedRecords
+	var rejected integrationapi.RejectedRecords
 	testkit.Succeeds(t, func() error {
 		if _, got := admin(t, n, "integrations/file-to-table/rejected", nil); json.Unmarshal([]byte(got), &rejected) != nil || len(rejected.Items) != 1 {
 			return fmt.Errorf("got %s; want one record", got)
@@ -72,8 +72,8 @@ func TestEditorRespectsACreatedTable(t *testing.T) {
 	d.has(d.dryRun(), `"changes":[],"files":[]`)
 
 	d.set(`{"targets":[{"sql":{"mode":"upsert","key":["zip"]},"fields":[{"type":"text","guessed":false},{"to":"file","value":{"from":"$meta.file"}}]}]}`)
-	var preview integrations.Preview
-	d.post("preview", integrations.PreviewRequest{Model: d.Model, Sample: &integrations.Sample{Message: rejected.Items[0].ID}}, &preview)
+	var preview integrationapi.Preview
+	d.post("preview", integrationapi.PreviewRequest{Model: d.Model, Sample: &integrationapi.Sample{Message: rejected.Items[0].ID}}, &preview)
 	d.has([]any{preview.Problems, preview.Data}, "column_type_differs", "column_absent", "key_not_unique", `"rejected":1`)
 
 	d.Model.Targets[0].SQL.Table = "places"
@@ -90,7 +90,7 @@ func TestEditorRegeneratesAReleasedMapping(t *testing.T) {
 	var released struct {
 		Input       string
 		Package     client.Package
-		Definitions []integrations.NewDefinition
+		Definitions []integrationapi.NewDefinition
 	}
 	kittest.Check(t, json.Unmarshal(read(t, "../../../build/released/3e6959c/mapper/sql.json"), &released))
 	_, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{released.Package}})
@@ -160,7 +160,7 @@ func (d *draft) changeChannel(settings string) {
 	var spec map[string]any
 	kittest.Check(d.t, json.Unmarshal(channel.Spec, &spec))
 	kittest.Check(d.t, json.Unmarshal([]byte(settings), &spec))
-	d.n.Apply(kittest.JSON(d.t, integrations.NewDefinition{Kind: "channel", Name: channel.Name, Spec: spec}))
+	d.n.Apply(kittest.JSON(d.t, integrationapi.NewDefinition{Kind: "channel", Name: channel.Name, Spec: spec}))
 }
 
 func TestEditorChangesTheSource(t *testing.T) {
@@ -185,7 +185,7 @@ func TestEditorChangesTheSource(t *testing.T) {
 	d.Abandon = true
 	d.has(d.save().Changes, `"op":"create","kind":"job"`, `"op":"delete","kind":"channel"`)
 	d.open()
-	d.has(d.analyze(integrations.Sample{Fetch: true}, nil), `[{\"message\":\"B\"}]`)
+	d.has(d.analyze(integrationapi.Sample{Fetch: true}, nil), `[{\"message\":\"B\"}]`)
 	d.set(`{"source":{"job":null,"channel":{"method":"POST","path":"/in"}}}`)
 	d.has(d.save().Changes, `"op":"delete","kind":"job"`)
 }

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/internal/integration/propose"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // proposed returns a model with the settings that the editor proposes for a sample.
@@ -17,8 +17,8 @@ func (b *builder) proposed(t *testing.T, name, sample string, change func(*model
 	t.Helper()
 	m := b.newModel(t, name, model.Source{})
 	change(&m.Targets[0])
-	var out integrations.Analysis
-	b.call(t, "integration-editor/analyze", integrations.AnalyzeRequest{Model: m, Sample: integrations.Sample{Content: []byte(sample)}, Detect: true}, &out)
+	var out integrationapi.Analysis
+	b.call(t, "integration-editor/analyze", integrationapi.AnalyzeRequest{Model: m, Sample: integrationapi.Sample{Content: []byte(sample)}, Detect: true}, &out)
 	return b.describe(t, out.Model)
 }
 

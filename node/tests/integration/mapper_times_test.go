@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestPreciseTimesAreStored(t *testing.T) {
@@ -56,8 +56,8 @@ func TestModbusReadingsAreStored(t *testing.T) {
 		m.Source.Channel = map[string]any{
 			"transport": "modbus", "connection": "plc", "modbus": map[string]any{"every": "100ms", "registers": map[string]any{"level": "input:7"}},
 		}
-		var analysis integrations.Analysis
-		b.call(t, "integration-editor/analyze", integrations.AnalyzeRequest{Model: m, Sample: integrations.Sample{Fetch: true}, Detect: true}, &analysis)
+		var analysis integrationapi.Analysis
+		b.call(t, "integration-editor/analyze", integrationapi.AnalyzeRequest{Model: m, Sample: integrationapi.Sample{Fetch: true}, Detect: true}, &analysis)
 		m = b.describe(t, analysis.Model)
 		for i := range m.Targets[0].Fields {
 			if !rounds { // as an earlier release proposed it
@@ -66,7 +66,7 @@ func TestModbusReadingsAreStored(t *testing.T) {
 		}
 		b.save(t, m, "")
 		testkit.Succeeds(t, func() error {
-			var activity integrations.Activity
+			var activity integrationapi.Activity
 			b.call(t, "integrations/"+name+"/runs", nil, &activity)
 			if b.sql(t, "SELECT to_regclass('"+name+"')") == "" || b.sql(t, "SELECT count(DISTINCT time) > 2 FROM "+name+" WHERE level = 7") != "t" {
 				return fmt.Errorf("%s has fewer than three readings: %+v", name, activity)

@@ -12,9 +12,9 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 const mirrorQuestion = "confirm or decline"
@@ -45,23 +45,23 @@ func (m mirrorSite) has(skus string) {
 // finished checks the next run's number of removed rows, or why it has removed none.
 func (m mirrorSite) finished(want any) {
 	m.t.Helper()
-	run := m.await(integrations.RunDone, integrations.RunFailed)
+	run := m.await(integrationapi.RunDone, integrationapi.RunFailed)
 	var got any = run.Counts.Removed
 	if run.NotRemoved != nil {
 		got = run.NotRemoved.Reason
 	}
-	if run.State != integrations.RunDone || fmt.Sprint(got) != fmt.Sprint(want) {
+	if run.State != integrationapi.RunDone || fmt.Sprint(got) != fmt.Sprint(want) {
 		m.t.Fatalf("got the run %+v with %v; want %v", run, got, want)
 	}
 }
 
 // awaitTodo waits until the integration's items have the given kinds.
-func (m mirrorSite) awaitTodo(kinds ...string) (items []todo.TodoItem) {
+func (m mirrorSite) awaitTodo(kinds ...string) (items []todoapi.TodoItem) {
 	m.t.Helper()
 	testkit.Succeeds(m.t, func() error {
-		list, err := client.Call(m.t.Context(), m.API, todo.ListTodoWithContent, wire.None{})
-		items = slices.DeleteFunc(list.Items, func(item todo.TodoItem) bool { return item.Service != m.name+".run" })
-		if err != nil || !slices.EqualFunc(items, kinds, func(item todo.TodoItem, kind string) bool { return item.Kind == kind }) {
+		list, err := client.Call(m.t.Context(), m.API, todoapi.ListTodoWithContent, wire.None{})
+		items = slices.DeleteFunc(list.Items, func(item todoapi.TodoItem) bool { return item.Service != m.name+".run" })
+		if err != nil || !slices.EqualFunc(items, kinds, func(item todoapi.TodoItem, kind string) bool { return item.Kind == kind }) {
 			return fmt.Errorf("got the items %+v, %w; want %v", items, err, kinds)
 		}
 		return nil
@@ -70,22 +70,22 @@ func (m mirrorSite) awaitTodo(kinds ...string) (items []todo.TodoItem) {
 }
 
 // asked waits for a run that stops, and returns its question.
-func (m mirrorSite) asked(reason string, absent int64) integrations.Removal {
+func (m mirrorSite) asked(reason string, absent int64) integrationapi.Removal {
 	m.t.Helper()
 	m.failed(mirrorQuestion)
 	m.failedRun()
-	r := *m.awaitTodo(todo.KindRemoval)[0].Removal
+	r := *m.awaitTodo(todoapi.KindRemoval)[0].Removal
 	m.equal("the question", []any{r.Reason, r.Absent}, []any{reason, absent})
 	return r
 }
 
-func (m mirrorSite) decision(r integrations.Removal) wire.NameAndBody[integrations.RemovalDecision] {
-	return wire.NameAndBody[integrations.RemovalDecision]{Name: m.name, Body: integrations.RemovalDecision{ID: r.ID}}
+func (m mirrorSite) decision(r integrationapi.Removal) wire.NameAndBody[integrationapi.RemovalDecision] {
+	return wire.NameAndBody[integrationapi.RemovalDecision]{Name: m.name, Body: integrationapi.RemovalDecision{ID: r.ID}}
 }
 
-func (m mirrorSite) confirm(r integrations.Removal, outcome string) {
+func (m mirrorSite) confirm(r integrationapi.Removal, outcome string) {
 	m.t.Helper()
-	out, err := client.Call(m.t.Context(), m.API, integrations.ConfirmRemoval, m.decision(r))
+	out, err := client.Call(m.t.Context(), m.API, integrationapi.ConfirmRemoval, m.decision(r))
 	if err != nil || out.Outcome != outcome {
 		m.t.Fatalf("the confirmation returned %+v, %v; want %s", out, err, outcome)
 	}
@@ -104,10 +104,10 @@ func TestMirror(t *testing.T) {
 
 func mirrorSample(s *site, db database) {
 	m := deployMirror(s, db)
-	sample := channels.ChannelMessage{File: "a.csv", Content: []byte(stockFile("1,1 2,1 3,1")), Sample: true}
-	_, err := client.Call(s.t.Context(), s.API, channels.SendMessage, wire.NameAndBody[channels.ChannelMessage]{Name: s.name, Body: sample})
+	sample := channelapi.ChannelMessage{File: "a.csv", Content: []byte(stockFile("1,1 2,1 3,1")), Sample: true}
+	_, err := client.Call(s.t.Context(), s.API, channelapi.SendMessage, wire.NameAndBody[channelapi.ChannelMessage]{Name: s.name, Body: sample})
 	s.must(err)
-	m.finished(integrations.NotRemovedSample)
+	m.finished(integrationapi.NotRemovedSample)
 	m.has("1 2 3 4")
 	s.drop("real.csv", stockFile("1,1 2,1 3,100"))
 	m.finished(1)
@@ -119,17 +119,17 @@ func mirrorSample(s *site, db database) {
 func mirrorAsks(s *site, db database) {
 	m := deployMirror(s, db)
 	s.drop("1.csv", stockFile("1,1"))
-	late := m.asked(integrations.RemovalTooMany, 3)
+	late := m.asked(integrationapi.RemovalTooMany, 3)
 	s.equal("examples", late.Examples, "[2 3 4]")
 	s.drop("2.csv", stockFile("1,1 2,1 3,1 4,1"))
 	m.finished(0)
 	m.awaitTodo()
-	_, err := client.Call(s.t.Context(), s.API, integrations.ConfirmRemoval, m.decision(late))
+	_, err := client.Call(s.t.Context(), s.API, integrationapi.ConfirmRemoval, m.decision(late))
 	kittest.WantProblem(s.t, err, http.StatusConflict, "a later run")
 	m.has("1 2 3 4")
 
 	s.drop("3.csv", stockFile("2,1"))
-	m.confirm(m.asked(integrations.RemovalTooMany, 3), integrations.RunDone)
+	m.confirm(m.asked(integrationapi.RemovalTooMany, 3), integrationapi.RunDone)
 	m.finished(3)
 	m.has("2")
 	m.awaitTodo()
@@ -138,15 +138,15 @@ func mirrorAsks(s *site, db database) {
 func mirrorCorrectedFile(s *site, db database) {
 	m := deployMirror(s, db)
 	s.drop("1.csv", stockFile("1,1"))
-	m.asked(integrations.RemovalTooMany, 3)
+	m.asked(integrationapi.RemovalTooMany, 3)
 	older := s.failedRun()
 	s.drop("2.csv", stockFile("1,x 2,x 5,x"))
 	s.failed("no record is valid")
-	newer := m.awaitTodo(todo.KindRemoval, todo.KindFailedMessages)[1].Failure.Sample.ID
+	newer := m.awaitTodo(todoapi.KindRemoval, todoapi.KindFailedMessages)[1].Failure.Sample.ID
 	s.resend(newer, stockFile("1,1 2,1 5,1"))
-	m.finished(integrations.NotRemovedCorrection)
+	m.finished(integrationapi.NotRemovedCorrection)
 	s.resend(older, "")
-	m.finished(integrations.NotRemovedOutdated)
+	m.finished(integrationapi.NotRemovedOutdated)
 	m.has("1 2 3 4 5")
 }
 
@@ -165,8 +165,8 @@ func mirrorOverlap(s *site, db database) {
 	s.drop("1.csv", stockFile("1,1 2,1 3,1 5,1"))
 	<-arrived
 	s.drop("2.csv", stockFile("1,1 2,1 3,1 6,1"))
-	s.await(integrations.RunRunning)
-	s.await(integrations.RunRunning)
+	s.await(integrationapi.RunRunning)
+	s.await(integrationapi.RunRunning)
 	m.has("1 2 3 4 5")
 	close(proceed)
 	m.finished(1)

@@ -12,8 +12,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // The parts of testdata/shop.yaml.
@@ -188,7 +188,7 @@ func heldRetryStaysListed(s *site) {
 	shop.refuse("", 0)
 	s.sendPrices(http.StatusOK, "A=2")
 	s.equal("status of the retry", send(), http.StatusUnprocessableEntity)
-	s.becomes("the error code in To do", todo.CodeHeldBack, func() (any, error) {
+	s.becomes("the error code in To do", todoapi.CodeHeldBack, func() (any, error) {
 		groups, err := s.API.FailureGroups(s.t.Context(), client.FailureGroupQuery{Service: "retried.run"})
 		if err != nil || len(groups.Items) != 1 {
 			return groups, err
@@ -224,10 +224,10 @@ func requestsWaitPerKey(s *site) {
 }
 
 func (s *site) runningRuns() (n int) {
-	var activity integrations.Activity
+	var activity integrationapi.Activity
 	s.get("/runs", &activity)
 	for _, run := range activity.Runs {
-		if run.State == integrations.RunRunning {
+		if run.State == integrationapi.RunRunning {
 			n++
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 const allPrices = "SELECT sku, price FROM prices ORDER BY sku"
@@ -126,7 +126,7 @@ func holdMovedFile(s *site, db database) {
 
 func (s *site) awaitHeldGroup() {
 	s.t.Helper()
-	isHeld := func(g api.FailureGroup) bool { return g.Sample.Code == todo.CodeHeldBack }
+	isHeld := func(g api.FailureGroup) bool { return g.Sample.Code == todoapi.CodeHeldBack }
 	testkit.Eventually(s.t, "the held message has its own failure group", func() bool {
 		groups, err := s.API.FailureGroups(s.t.Context(), api.FailureGroupQuery{})
 		return err == nil && slices.ContainsFunc(groups.Items, isHeld)

@@ -19,7 +19,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // route saves an integration that forwards HL7 messages to targets with queues, and returns the address of its source.
@@ -43,19 +43,19 @@ func (s *site) saveYAML(text string) {
 	s.t.Helper()
 	m, err := generate.Parse([]byte(text))
 	s.must(err)
-	_, err = client.Call(s.t.Context(), s.API, integrations.SaveIntegration, wire.Body[integrations.SaveRequest]{Body: integrations.SaveRequest{Model: m}})
+	_, err = client.Call(s.t.Context(), s.API, integrationapi.SaveIntegration, wire.Body[integrationapi.SaveRequest]{Body: integrationapi.SaveRequest{Model: m}})
 	s.must(err)
 	s.name = m.Name
 }
 
 // edit opens the integration, and saves it after a change.
-func (s *site) edit(change func(in *integrations.SaveRequest)) (integrations.Saved, error) {
+func (s *site) edit(change func(in *integrationapi.SaveRequest)) (integrationapi.Saved, error) {
 	s.t.Helper()
-	var opened integrations.Opened
+	var opened integrationapi.Opened
 	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
-	in := integrations.SaveRequest{Model: opened.Model, Base: opened.Base}
+	in := integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base}
 	change(&in)
-	return client.Call(s.t.Context(), s.API, integrations.SaveIntegration, wire.Body[integrations.SaveRequest]{Body: in})
+	return client.Call(s.t.Context(), s.API, integrationapi.SaveIntegration, wire.Body[integrationapi.SaveRequest]{Body: in})
 }
 
 // queueIs waits for a target's state and its numbers of waiting, delivered and rejected messages.
@@ -71,9 +71,9 @@ func (s *site) queueIs(target, want string) {
 	})
 }
 
-func (s *site) controlQueue(op wire.Op[integrations.QueueInput, wire.None], queue string) {
+func (s *site) controlQueue(op wire.Op[integrationapi.QueueInput, wire.None], queue string) {
 	s.t.Helper()
-	_, err := client.Call(s.t.Context(), s.API, op, integrations.QueueInput{Name: s.name, Queue: queue})
+	_, err := client.Call(s.t.Context(), s.API, op, integrationapi.QueueInput{Name: s.name, Queue: queue})
 	s.must(err)
 }
 
@@ -125,7 +125,7 @@ func queueOutage(s *site) {
 		return strings.Contains(body, "Connection lab is down"), nil
 	})
 
-	s.controlQueue(integrations.PauseTargetQueue, "ris")
+	s.controlQueue(integrationapi.PauseTargetQueue, "ris")
 	s.must(s.API.PauseIntegration(s.t.Context(), s.name))
 	s.queueIs("billing", "paused 0 30 0")
 	s.must(s.API.ResumeIntegration(s.t.Context(), s.name))
@@ -216,22 +216,22 @@ func queueChanges(s *site) {
 	address := s.route("changes", "", "first", "second")
 	s.feed(address, 1, 3)
 	s.queueIs("second", "blocked 3 0 0")
-	unchanged, err := s.edit(func(*integrations.SaveRequest) {})
+	unchanged, err := s.edit(func(*integrationapi.SaveRequest) {})
 	s.equal("changes of an unchanged model", []any{len(unchanged.Changes), err}, "[0 <nil>]")
 
-	_, err = s.edit(func(in *integrations.SaveRequest) { in.Model.Targets[0].Queue = new(false) })
+	_, err = s.edit(func(in *integrationapi.SaveRequest) { in.Model.Targets[0].Queue = new(false) })
 	kittest.WantProblem(s.t, err, http.StatusConflict, "3 waiting messages")
-	_, err = s.edit(func(in *integrations.SaveRequest) { in.Model.Targets = in.Model.Targets[1:] })
+	_, err = s.edit(func(in *integrationapi.SaveRequest) { in.Model.Targets = in.Model.Targets[1:] })
 	kittest.WantProblem(s.t, err, http.StatusConflict, "changes.queue.first")
-	kittest.WantProblem(s.t, s.API.DeleteIntegration(ctx, s.name, integrations.DeleteRequest{}, nil), http.StatusConflict, "6 waiting messages")
-	_, err = s.edit(func(in *integrations.SaveRequest) { in.Model.Targets[0].Name = "renamed" })
+	kittest.WantProblem(s.t, s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, nil), http.StatusConflict, "6 waiting messages")
+	_, err = s.edit(func(in *integrationapi.SaveRequest) { in.Model.Targets[0].Name = "renamed" })
 	s.must(err)
 	s.feed(address, 4, 5)
 	first.listen(s)
 	s.receives("after the rename", first, "1 2 3 4 5")
 	s.queueIs("renamed", "active 0 5 0")
 
-	_, err = s.edit(func(in *integrations.SaveRequest) { in.Model.Targets = in.Model.Targets[1:] })
+	_, err = s.edit(func(in *integrationapi.SaveRequest) { in.Model.Targets = in.Model.Targets[1:] })
 	s.must(err)
 	project, err := s.API.PartialProject(ctx, "channel/changes")
 	s.must(err)
@@ -239,8 +239,8 @@ func queueChanges(s *site) {
 	second.listen(s)
 	s.receives("the remaining receiver", second, "1 2 3 4 5")
 	s.queueIs("second", "active 0 5 0")
-	var deletion integrations.Deletion
-	s.must(s.API.DeleteIntegration(ctx, s.name, integrations.DeleteRequest{}, &deletion))
+	var deletion integrationapi.Deletion
+	s.must(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, &deletion))
 	s.equal("deleted", deletion.Deleted, "[channel/changes channel/changes.queue.second service/changes.run service/changes.queue.second]")
 }
 
@@ -251,7 +251,7 @@ func queueRedirected(s *site) {
 	s.feed(s.route("redirected", "", "former", "steady"), 1, 2)
 	s.queueIs("former", "blocked 2 0 0")
 	s.queueIs("steady", "blocked 2 0 0")
-	var opened integrations.Opened
+	var opened integrationapi.Opened
 	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
 	opened.Model.Targets[0].Connection = "latter"
 	changed := api.NewPackage(s.name, nil)
@@ -279,7 +279,7 @@ func queueLimits(s *site) {
 	}
 }
 
-func causeCode(of integrations.Summary) string {
+func causeCode(of integrationapi.Summary) string {
 	if of.Cause == nil {
 		return ""
 	}

@@ -8,8 +8,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 func TestNoChangeStrandsAQueue(t *testing.T) {
@@ -18,7 +18,7 @@ func TestNoChangeStrandsAQueue(t *testing.T) {
 	lab := s.newQueueReceiver("lab", "")
 	address := s.route("adt", "", "lab")
 	setQueue := func(queued bool) int64 {
-		return kittest.Must(s.edit(func(in *integrations.SaveRequest) { in.Model.Targets[0].Queue = &queued }))(t).Revision
+		return kittest.Must(s.edit(func(in *integrationapi.SaveRequest) { in.Model.Targets[0].Queue = &queued }))(t).Revision
 	}
 	without, with := setQueue(false), setQueue(true)
 	s.feed(address, 1, 5)
@@ -48,7 +48,7 @@ func TestUnknownOutcomeShowsItsStoppedQueue(t *testing.T) {
 	lab.listen(s)
 	s.feed(s.route("adt", "", "lab, hl7: {on_no_ack: wait}"), 1, 4)
 	s.becomes("the first item", "[outcome queue_stopped 3]", func() (any, error) {
-		list, err := client.Call(t.Context(), s.API, todo.ListTodo, wire.None{})
+		list, err := client.Call(t.Context(), s.API, todoapi.ListTodo, wire.None{})
 		if len(list.Items) == 0 {
 			return nil, err
 		}

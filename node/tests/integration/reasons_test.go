@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/generate"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // hides checks everything that describes the last run and the unresolved messages.
@@ -96,8 +96,8 @@ func TestReasons(t *testing.T) {
 		m, err := generate.Parse([]byte(s.read("testdata", "stock.yaml")))
 		s.must(err)
 		var out json.RawMessage
-		sample := &integrations.Sample{Records: `[{"sku":"a\u0000b","qty":"1","unit":"pc"}]`}
-		if s.must(s.API.EditIntegration(s.t.Context(), "preview", integrations.PreviewRequest{Model: m, Sample: sample}, &out)); !strings.Contains(string(out), "sku contains a NUL") {
+		sample := &integrationapi.Sample{Records: `[{"sku":"a\u0000b","qty":"1","unit":"pc"}]`}
+		if s.must(s.API.EditIntegration(s.t.Context(), "preview", integrationapi.PreviewRequest{Model: m, Sample: sample}, &out)); !strings.Contains(string(out), "sku contains a NUL") {
 			s.t.Errorf("got %s; want a rejection", out)
 		}
 	})

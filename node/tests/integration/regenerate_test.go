@@ -15,8 +15,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // Each released package delivers its sample, is opened and saved, and then delivers the same again.
@@ -38,9 +38,9 @@ func TestRegeneratedPackagesDeliverTheSame(t *testing.T) {
 			input := s.deployReleased(name)
 			before := s.deliverSample(mediaType, input, 1) + requests.String()
 			s.equal("delivered by the released package", strings.Contains(before, "Ö2"), true)
-			s.equal("to-do list", s.upgradeItem(), todo.SettingMapperCode)
+			s.equal("to-do list", s.upgradeItem(), todoapi.SettingMapperCode)
 
-			s.saveAgain(func(*integrations.SaveRequest) {})
+			s.saveAgain(func(*integrationapi.SaveRequest) {})
 			requests = s.recordPartner()
 			s.equal("the regenerated result", s.deliverSample(mediaType, input, 2)+requests.String(), before)
 			s.equal("to-do list afterwards", s.upgradeItem(), "")
@@ -105,7 +105,7 @@ func (s *site) deliverSample(mediaType, input string, number int) (written strin
 // upgradeItem returns the reason of the to-do item of the kind setting that lists the integration, or "".
 func (s *site) upgradeItem() string {
 	s.t.Helper()
-	list, err := client.Call(s.t.Context(), s.API, todo.ListTodo, wire.None{})
+	list, err := client.Call(s.t.Context(), s.API, todoapi.ListTodo, wire.None{})
 	s.must(err)
 	for _, item := range list.Items {
 		if item.Setting != nil && slices.Contains(item.Setting.Integrations, s.name) {
@@ -115,11 +115,11 @@ func (s *site) upgradeItem() string {
 	return ""
 }
 
-func (s *site) saveAgain(edit func(*integrations.SaveRequest)) {
+func (s *site) saveAgain(edit func(*integrationapi.SaveRequest)) {
 	s.t.Helper()
-	var opened integrations.Opened
+	var opened integrationapi.Opened
 	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
-	save := integrations.SaveRequest{Model: opened.Model, Base: opened.Base}
+	save := integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base}
 	edit(&save)
 	s.must(s.API.EditIntegration(s.t.Context(), "save", save, nil))
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 // TestRehearsalSpeed measures a rehearsal of an integration, from the request until its result.
@@ -24,11 +24,11 @@ func TestRehearsalSpeed(t *testing.T) {
 	}
 	s.awaitSamples(s.ordersChange("args: [price, 2]", "args: [price, 3]"), "orders", messages)
 	change := s.ordersChange("args: [price, 2]", "args: [price, 1]")
-	var r rehearsals.Rehearsal
+	var r rehearsalapi.Rehearsal
 	start := time.Now()
 	cpu := s.nodeCPU(func() { r = s.rehearse(change) })
 	took := time.Since(start)
 	t.Logf("%.2f s of CPU time, including the partner's", cpu)
-	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: messages})
+	s.wantRehearsal(r, rehearsalapi.VerdictDifferent, rehearsalapi.Counts{Different: messages})
 	testkit.Within(t, "rehearsing 1,000 messages of 2 kB", took, 5*time.Second)
 }

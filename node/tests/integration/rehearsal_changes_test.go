@@ -11,41 +11,41 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 const countries = `{kind: dictionary, name: countries, spec: {table: "shop,erp\nPL,616\nDE,276\n"}}`
 
 // modelChange returns a promotion of the package of testdata/FILE.yaml, after replacing pairs of text in it.
-func (s *site) modelChange(file string, replacements ...string) rehearsals.Request {
+func (s *site) modelChange(file string, replacements ...string) rehearsalapi.Request {
 	s.t.Helper()
 	m := kittest.Must(generate.Parse([]byte(strings.NewReplacer(replacements...).Replace(s.read("testdata", file+".yaml")))))(s.t)
 	files := map[string][]byte{}
 	for path, text := range generate.Generate(m).Files {
 		files[path] = []byte(text)
 	}
-	return rehearsals.Request{Merge: &api.MergeRequest{
+	return rehearsalapi.Request{Merge: &api.MergeRequest{
 		Source: api.ProjectSource{ID: "git"}, Answers: api.MergeAnswers{Take: []string{"all"}}, Packages: []api.Package{client.NewPackage(m.Name, files)},
 	}}
 }
 
-func (s *site) ordersChange(replacements ...string) rehearsals.Request {
+func (s *site) ordersChange(replacements ...string) rehearsalapi.Request {
 	s.t.Helper()
 	return s.modelChange("rehearsed", replacements...)
 }
 
 // editedOrders returns the request with which the editor saves a change of the integration "orders".
-func (s *site) editedOrders(old, replacement string) *integrations.SaveRequest {
-	var opened integrations.Opened
+func (s *site) editedOrders(old, replacement string) *integrationapi.SaveRequest {
+	var opened integrationapi.Opened
 	s.get("/model", &opened)
 	m := kittest.Must(generate.Parse([]byte(strings.Replace(s.read("testdata", "rehearsed.yaml"), old, replacement, 1))))(s.t)
 	opened.Model.Targets = m.Targets
-	return &integrations.SaveRequest{Model: opened.Model, Base: opened.Base}
+	return &integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base}
 }
 
 // sendSixOrders spreads orders over nodes, and waits until they are samples. It returns a change without effect.
-func (s *site) sendSixOrders(partner *rehearsalPartner, nodes ...*nodetest.Node) rehearsals.Request {
+func (s *site) sendSixOrders(partner *rehearsalPartner, nodes ...*nodetest.Node) rehearsalapi.Request {
 	s.t.Helper()
 	for i := range 6 {
 		const order = `{"id": %d, "price": %s, "qty": %d, "country": %q, "at": "2027-03-01T23:30:00Z"}`
@@ -60,16 +60,16 @@ func (s *site) sendSixOrders(partner *rehearsalPartner, nodes ...*nodetest.Node)
 
 // rehearseTenPromotions rehearses six mistakes and four harmless changes on the samples of sendSixOrders.
 func rehearseTenPromotions(s *site, partner *rehearsalPartner) {
-	dictionary := func(old, replacement string) rehearsals.Request {
+	dictionary := func(old, replacement string) rehearsalapi.Request {
 		return definitionChange(strings.Replace(countries, old, replacement, 1))
 	}
-	type counts = rehearsals.Counts
+	type counts = rehearsalapi.Counts
 	lookups := map[string]int{}
 	for i := range 6 {
 		lookups[fmt.Sprint("GET /customers/", i)] = 1
 	}
 	for name, c := range map[string]struct {
-		change rehearsals.Request
+		change rehearsalapi.Request
 		want   counts
 		shown  []string // in the differences
 	}{
@@ -86,9 +86,9 @@ func rehearseTenPromotions(s *site, partner *rehearsalPartner) {
 		"added entry":       {change: dictionary("DE,", `FR,250\nDE,`), want: counts{Equal: 6}},
 	} {
 		s.sub(name, func(s *site) {
-			r, verdict := s.rehearse(c.change), rehearsals.VerdictEqual
+			r, verdict := s.rehearse(c.change), rehearsalapi.VerdictEqual
 			if c.shown != nil {
-				verdict = rehearsals.VerdictDifferent
+				verdict = rehearsalapi.VerdictDifferent
 			}
 			s.wantRehearsal(r, verdict, c.want)
 			s.equal("has differences", len(r.Differences) > 0, c.shown != nil)
@@ -107,10 +107,10 @@ func TestRehearsalOfAnIntegration(t *testing.T) {
 	s.sendSixOrders(partner, s.Node)
 	rehearseTenPromotions(s, partner)
 
-	r := s.rehearse(rehearsals.Request{Integration: s.editedOrders("args: [price, 2]", "args: [price, 0]")})
-	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: 6})
+	r := s.rehearse(rehearsalapi.Request{Integration: s.editedOrders("args: [price, 2]", "args: [price, 0]")})
+	s.wantRehearsal(r, rehearsalapi.VerdictDifferent, rehearsalapi.Counts{Different: 6})
 	s.equal("the writes", partner.take()["POST /orders"], 0)
-	var activity integrations.Activity
+	var activity integrationapi.Activity
 	s.get("/runs", &activity)
 	if len(activity.Runs) > 6 {
 		t.Errorf("the rehearsals have added runs: %+v", activity.Runs)
@@ -130,15 +130,15 @@ func TestRehearsalOfProcessedFiles(t *testing.T) {
 
 	skipsZero := s.modelChange("mirror", "value: gone", "value: '0'")
 	r := s.awaitSamples(skipsZero, "mirror", 2)
-	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Equal: 1, Different: 1})
+	s.wantRehearsal(r, rehearsalapi.VerdictDifferent, rehearsalapi.Counts{Equal: 1, Different: 1})
 	kittest.WantText(t, kittest.JSON(t, r.Differences), "tuesday.csv", `"line":4`, `"kind":"removed"`)
-	s.wantRehearsal(s.rehearse(s.modelChange("mirror", "value: gone", "value: none")), rehearsals.VerdictEqual, rehearsals.Counts{Equal: 2})
+	s.wantRehearsal(s.rehearse(s.modelChange("mirror", "value: gone", "value: none")), rehearsalapi.VerdictEqual, rehearsalapi.Counts{Equal: 2})
 
 	s.hasRows(db, "SELECT sku, qty FROM mirrored ORDER BY sku", "1,10", "2,21", "3,0")
 	s.equal("the files in the inbox", testkit.Glob(t, s.in, "*.csv"), []string{})
 
 	s.Apply("{kind: monitoring, name: monitoring, spec: {messages: {redact: [qty]}}}")
-	s.wantRehearsal(s.rehearse(skipsZero), rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 2}, rehearsals.ReasonRedacted)
+	s.wantRehearsal(s.rehearse(skipsZero), rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 2}, rehearsalapi.ReasonRedacted)
 	s.Apply("{kind: monitoring, name: monitoring, spec: {messages: {content: none}}}")
-	s.wantRehearsal(s.rehearse(skipsZero), rehearsals.VerdictNotRehearsed, rehearsals.Counts{}, rehearsals.ReasonNoContent)
+	s.wantRehearsal(s.rehearse(skipsZero), rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{}, rehearsalapi.ReasonNoContent)
 }

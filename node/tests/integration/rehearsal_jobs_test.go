@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 func TestRehearsalOfAQuery(t *testing.T) {
@@ -22,27 +22,27 @@ func TestRehearsalOfAQuery(t *testing.T) {
 			const lookup = "steps: [{name: found, lookup: {table: {connection: db, driver: DRIVER, table: items, match: {code: {from: item}}}, fields: [{path: name}]}}]"
 			model := strings.ReplaceAll(lookup+"\ntargets: ["+toMark+"]", "DRIVER", driver)
 			s.deploy("export", "targets: []", model)
-			withQuery := func(query string) rehearsals.Rehearsal {
+			withQuery := func(query string) rehearsalapi.Rehearsal {
 				return s.rehearse(s.modelChange("export", "targets: []", model, unmarked, query))
 			}
 
-			s.wantRehearsal(withQuery(unmarked+" DESC"), rehearsals.VerdictEqual, rehearsals.Counts{Equal: 1})
+			s.wantRehearsal(withQuery(unmarked+" DESC"), rehearsalapi.VerdictEqual, rehearsalapi.Counts{Equal: 1})
 			r := withQuery("SELECT id, item FROM orders WHERE id <> 1100 ORDER BY id")
-			s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: 1})
+			s.wantRehearsal(r, rehearsalapi.VerdictDifferent, rehearsalapi.Counts{Different: 1})
 			s.equal("the number of differences", len(r.Differences), 1)
 			kittest.WantText(t, kittest.JSON(t, r.Differences), `"kind":"removed"`, `"line":1100`)
 
-			omitted := rehearsals.Counts{NotRehearsed: 1}
-			s.wantRehearsal(withQuery(claiming), rehearsals.VerdictNotRehearsed, omitted, rehearsals.ReasonOperation)
-			s.wantRehearsal(withQuery("SELECT id, item FROM nowhere"), rehearsals.VerdictNotRehearsed, omitted, rehearsals.ReasonReadFailed)
+			omitted := rehearsalapi.Counts{NotRehearsed: 1}
+			s.wantRehearsal(withQuery(claiming), rehearsalapi.VerdictNotRehearsed, omitted, rehearsalapi.ReasonOperation)
+			s.wantRehearsal(withQuery("SELECT id, item FROM nowhere"), rehearsalapi.VerdictNotRehearsed, omitted, rehearsalapi.ReasonReadFailed)
 			if driver == "postgres" {
 				s.exec(db, "CREATE FUNCTION claim() RETURNS SETOF orders LANGUAGE sql AS 'UPDATE orders SET done = 1 RETURNING *'")
-				s.wantRehearsal(withQuery("SELECT id, item FROM claim()"), rehearsals.VerdictNotRehearsed, omitted, rehearsals.ReasonOperation)
+				s.wantRehearsal(withQuery("SELECT id, item FROM claim()"), rehearsalapi.VerdictNotRehearsed, omitted, rehearsalapi.ReasonOperation)
 			}
 			s.hasRows(db, "SELECT count(*) FROM orders WHERE done = 0", "1200")
 
 			s.exec(db, "DELETE FROM orders")
-			s.wantRehearsal(withQuery(unmarked+" DESC"), rehearsals.VerdictNotRehearsed, omitted, rehearsals.ReasonJob)
+			s.wantRehearsal(withQuery(unmarked+" DESC"), rehearsalapi.VerdictNotRehearsed, omitted, rehearsalapi.ReasonJob)
 		})
 	}
 }
@@ -59,12 +59,12 @@ func TestRehearsalOfADownload(t *testing.T) {
 	})
 	s.deploy("download")
 	r := s.rehearse(s.modelChange("download", "value: price, type: decimal", "value: price, type: text"))
-	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: 1})
+	s.wantRehearsal(r, rehearsalapi.VerdictDifferent, rehearsalapi.Counts{Different: 1})
 	s.equal("the downloads", requests.Swap(0), int32(1))
 
 	status.Store(http.StatusServiceUnavailable)
 	r = s.rehearse(s.modelChange("download", "to: sku", "to: code"))
-	s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonReadFailed)
+	s.wantRehearsal(r, rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 1}, rehearsalapi.ReasonReadFailed)
 	s.equal("the attempts", requests.Load(), int32(1))
 	s.equal("the files", len(s.files("*")), 0)
 }

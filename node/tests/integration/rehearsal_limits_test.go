@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 func TestRehearsalWithHiddenValues(t *testing.T) {
@@ -21,23 +21,23 @@ export const greet = service({ name: "greet", handle: (ctx) => ({ text: "hello" 
 	testkit.Eventually(t, "the channel responds", func() bool {
 		return s.Do(http.MethodPost, "/greet", "{}", "Content-Type", "application/json", "X-Session-Id", "aB1").Status == http.StatusOK
 	})
-	returning := func(fields string) rehearsals.Request {
+	returning := func(fields string) rehearsalapi.Request {
 		return packageChange("greetings", strings.Replace(code, `text: "hello"`, fields, 1))
 	}
 
 	r := s.awaitSamples(returning(`text: "hel" + "lo"`), "greet", 1)
-	s.wantRehearsal(r, rehearsals.VerdictEqual, rehearsals.Counts{Equal: 1})
+	s.wantRehearsal(r, rehearsalapi.VerdictEqual, rehearsalapi.Counts{Equal: 1})
 
 	r = s.rehearse(returning(`text: ctx.http?.headers["x-session-id"] === "aB1" ? "hi" : "hello"`))
-	s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonRedacted)
+	s.wantRehearsal(r, rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 1}, rehearsalapi.ReasonRedacted)
 
 	s.Apply(`{kind: variable, name: header, spec: {value: X-Session-Id}}`)
 	r = s.rehearse(returning(`text: "hel" + "lo"`))
-	s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonRedacted)
+	s.wantRehearsal(r, rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 1}, rehearsalapi.ReasonRedacted)
 	s.Apply(`{kind: variable, name: header, spec: {value: X-Tenant}}`)
 
 	r = s.rehearse(returning(`text: "hello", iban: "DE-123"`))
-	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: 1})
+	s.wantRehearsal(r, rehearsalapi.VerdictDifferent, rehearsalapi.Counts{Different: 1})
 	if shown := kittest.JSON(t, r); strings.Contains(shown, "DE-123") {
 		t.Errorf("got %s; want the value to be redacted", shown)
 	}
@@ -61,10 +61,10 @@ export const pair = service({ name: "pair", handle: () => ({ a: 1, b: 2 }) });`
 	s.sendTo(s.Node, "/pair", "{}")
 
 	r := s.awaitSamples(packageChange("pairs", strings.Replace(code, "a: 1, b: 2", "b: 2, a: 1", 1)), "pair", 1)
-	s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Different: 1})
+	s.wantRehearsal(r, rehearsalapi.VerdictDifferent, rehearsalapi.Counts{Different: 1})
 
 	r = s.rehearse(definitionChange(channel + ", xml: {root: other}}}"))
-	s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonSetting)
+	s.wantRehearsal(r, rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 1}, rehearsalapi.ReasonSetting)
 }
 
 func TestRehearsalOfAnotherDestination(t *testing.T) {
@@ -78,6 +78,6 @@ export const relay = service({ name: "relay", handle: (ctx) => ctx.conn.http("ap
 	s.sendTo(s.Node, "/relay", "{}")
 	for _, change := range []string{`{kind: outgoing, name: api, spec: {url: "http://other.example"}}`, channel + ", async: true}}"} {
 		r := s.awaitSamples(definitionChange(change), "relay", 1)
-		s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 1}, rehearsals.ReasonSetting)
+		s.wantRehearsal(r, rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 1}, rehearsalapi.ReasonSetting)
 	}
 }

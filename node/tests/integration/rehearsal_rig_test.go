@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -66,38 +66,38 @@ func (s *site) connectPartner() *rehearsalPartner {
 	return p
 }
 
-func packageChange(name, code string) rehearsals.Request {
-	return rehearsals.Request{Packages: []api.Package{client.NewPackage(name, map[string][]byte{"index.ts": []byte(code)})}}
+func packageChange(name, code string) rehearsalapi.Request {
+	return rehearsalapi.Request{Packages: []api.Package{client.NewPackage(name, map[string][]byte{"index.ts": []byte(code)})}}
 }
 
 // definitionChange returns a promotion that replaces definitions.
-func definitionChange(yaml string) rehearsals.Request {
+func definitionChange(yaml string) rehearsalapi.Request {
 	documents := []api.Document{{Name: "change.yaml", Text: yaml}}
-	return rehearsals.Request{Merge: &api.MergeRequest{Source: api.ProjectSource{ID: "git"}, Documents: documents, Local: []string{"change.yaml"}}}
+	return rehearsalapi.Request{Merge: &api.MergeRequest{Source: api.ProjectSource{ID: "git"}, Documents: documents, Local: []string{"change.yaml"}}}
 }
 
 // startRehearsal starts a rehearsal with reads.
-func startRehearsal(t *testing.T, c *client.Client, in rehearsals.Request) (rehearsals.Rehearsal, error) {
+func startRehearsal(t *testing.T, c *client.Client, in rehearsalapi.Request) (rehearsalapi.Rehearsal, error) {
 	in.WithoutReads = new(false)
-	return client.Call(t.Context(), c, rehearsals.StartRehearsal, wire.Body[rehearsals.Request]{Body: in})
+	return client.Call(t.Context(), c, rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: in})
 }
 
-func showRehearsal(t *testing.T, c *client.Client, id string) rehearsals.Rehearsal {
+func showRehearsal(t *testing.T, c *client.Client, id string) rehearsalapi.Rehearsal {
 	t.Helper()
-	return kittest.Must(client.Call(t.Context(), c, rehearsals.ShowRehearsal, rehearsals.IDInput{ID: id}))(t)
+	return kittest.Must(client.Call(t.Context(), c, rehearsalapi.ShowRehearsal, rehearsalapi.IDInput{ID: id}))(t)
 }
 
 func cancelRehearsal(t *testing.T, c *client.Client, id string) error {
-	_, err := client.Call(t.Context(), c, rehearsals.CancelRehearsal, rehearsals.IDInput{ID: id})
+	_, err := client.Call(t.Context(), c, rehearsalapi.CancelRehearsal, rehearsalapi.IDInput{ID: id})
 	return err
 }
 
 // awaitRehearsal waits until a rehearsal has ended, and checks that its counts add up.
-func awaitRehearsal(t *testing.T, c *client.Client, id string) (r rehearsals.Rehearsal) {
+func awaitRehearsal(t *testing.T, c *client.Client, id string) (r rehearsalapi.Rehearsal) {
 	t.Helper()
 	testkit.Eventually(t, "the rehearsal has ended", func() bool {
 		r = showRehearsal(t, c, id)
-		return r.State != rehearsals.Running
+		return r.State != rehearsalapi.Running
 	})
 	if r.Equal+r.Different+r.Rejected+r.NotRehearsed != r.Total {
 		t.Errorf("the counts do not add up: %+v", r.Summary)
@@ -105,13 +105,13 @@ func awaitRehearsal(t *testing.T, c *client.Client, id string) (r rehearsals.Reh
 	return r
 }
 
-func (s *site) rehearse(in rehearsals.Request) rehearsals.Rehearsal {
+func (s *site) rehearse(in rehearsalapi.Request) rehearsalapi.Rehearsal {
 	s.t.Helper()
 	return awaitRehearsal(s.t, s.API, kittest.Must(startRehearsal(s.t, s.API, in))(s.t).ID)
 }
 
 // awaitSamples rehearses until a source has a number of samples, because a node retains one after it has responded.
-func (s *site) awaitSamples(in rehearsals.Request, source string, count int) (r rehearsals.Rehearsal) {
+func (s *site) awaitSamples(in rehearsalapi.Request, source string, count int) (r rehearsalapi.Rehearsal) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
 		r = s.rehearse(in)
@@ -126,7 +126,7 @@ func (s *site) awaitSamples(in rehearsals.Request, source string, count int) (r 
 }
 
 // wantRehearsal checks the verdict, the counts and the reasons of the omissions.
-func (s *site) wantRehearsal(r rehearsals.Rehearsal, verdict string, counts rehearsals.Counts, reasons ...string) {
+func (s *site) wantRehearsal(r rehearsalapi.Rehearsal, verdict string, counts rehearsalapi.Counts, reasons ...string) {
 	s.t.Helper()
 	var got []string
 	for _, o := range r.Omissions {

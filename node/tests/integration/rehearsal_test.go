@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -30,14 +30,14 @@ func TestRehearsalOnThreeNodes(t *testing.T) {
 	s.sub("ten promotions", func(s *site) { rehearseTenPromotions(s, partner) })
 	s.sub("any node shows it", func(s *site) {
 		r := s.rehearse(harmless)
-		s.wantRehearsal(r, rehearsals.VerdictEqual, rehearsals.Counts{Equal: 6})
+		s.wantRehearsal(r, rehearsalapi.VerdictEqual, rehearsalapi.Counts{Equal: 6})
 		s.equal("on another node", kittest.JSON(s.t, showRehearsal(s.t, nodes[2].API, r.ID).Summary), kittest.JSON(s.t, r.Summary))
 		s.equal("the digest", r.Digest, kittest.Must(s.API.PlanMerge(s.t.Context(), *harmless.Merge))(s.t).Digest)
 	})
 	s.sub("no reads by default", func(s *site) {
 		partner.take()
-		started := kittest.Must(client.Call(s.t.Context(), s.API, rehearsals.StartRehearsal, wire.Body[rehearsals.Request]{Body: harmless}))(s.t)
-		s.wantRehearsal(awaitRehearsal(s.t, s.API, started.ID), rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 6}, rehearsals.ReasonReadsOff)
+		started := kittest.Must(client.Call(s.t.Context(), s.API, rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: harmless}))(s.t)
+		s.wantRehearsal(awaitRehearsal(s.t, s.API, started.ID), rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 6}, rehearsalapi.ReasonReadsOff)
 		s.equal("the requests", partner.take(), map[string]int{})
 	})
 	s.sub("cancel on another node", func(s *site) {
@@ -45,22 +45,22 @@ func TestRehearsalOnThreeNodes(t *testing.T) {
 		id := s.startAndAwaitTotal(harmless, 6)
 		s.must(cancelRehearsal(s.t, nodes[1].API, id))
 		r := awaitRehearsal(s.t, s.API, id)
-		s.equal("the state", r.State, rehearsals.Canceled)
-		s.wantRehearsal(r, rehearsals.VerdictNotRehearsed, rehearsals.Counts{NotRehearsed: 6}, rehearsals.ReasonCanceled)
+		s.equal("the state", r.State, rehearsalapi.Canceled)
+		s.wantRehearsal(r, rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 6}, rehearsalapi.ReasonCanceled)
 	})
 	s.equal("the revision", kittest.Must(s.API.Status(t.Context()))(t).Revision, revision)
 	s.sub("a node stops", func(s *site) { stopNodeDuringRehearsal(s, partner, harmless, nodes[2]) })
 }
 
 // startAndAwaitTotal starts a rehearsal, and returns its ID once the nodes have listed their samples.
-func (s *site) startAndAwaitTotal(in rehearsals.Request, total int) string {
+func (s *site) startAndAwaitTotal(in rehearsalapi.Request, total int) string {
 	s.t.Helper()
 	id := kittest.Must(startRehearsal(s.t, s.API, in))(s.t).ID
 	testkit.Eventually(s.t, "the samples are listed", func() bool { return showRehearsal(s.t, s.API, id).Total == total })
 	return id
 }
 
-func stopNodeDuringRehearsal(s *site, partner *rehearsalPartner, change rehearsals.Request, victim *nodetest.Node) {
+func stopNodeDuringRehearsal(s *site, partner *rehearsalPartner, change rehearsalapi.Request, victim *nodetest.Node) {
 	s.sendTo(victim, "/orders", `{"id": 9, "price": 1, "qty": 9, "country": "PL", "at": "2027-03-01T23:30:00Z"}`)
 	s.awaitSamples(change, "orders", 7)
 	release := partner.hold()
@@ -70,8 +70,8 @@ func stopNodeDuringRehearsal(s *site, partner *rehearsalPartner, change rehearsa
 	release()
 	during, after := awaitRehearsal(s.t, s.API, id), s.rehearse(change)
 	s.equal("the total", during.Total, 7)
-	for _, r := range []rehearsals.Rehearsal{during, after} {
-		if r.Verdict != rehearsals.VerdictPartial || !r.Incomplete {
+	for _, r := range []rehearsalapi.Rehearsal{during, after} {
+		if r.Verdict != rehearsalapi.VerdictPartial || !r.Incomplete {
 			s.t.Errorf("got %s; want a partial and incomplete result", kittest.JSON(s.t, r))
 		}
 		kittest.WantText(s.t, kittest.JSON(s.t, r.Omissions), `"reason":"node"`, "The node third")
@@ -94,7 +94,7 @@ func TestRehearsalOnOneNode(t *testing.T) {
 - {kind: channel, name: quote, spec: {method: POST, path: /quote, service: quote, messages: {samples: 10}}}
 - {kind: channel, name: echo, spec: {method: POST, path: /echo, service: echo, messages: {samples: 10}}}`)
 	noNote := packageChange("shop", strings.Replace(rehearsedCode, ", note: o.note", "", 1))
-	s.wantRehearsal(s.rehearse(noNote), rehearsals.VerdictNotRehearsed, rehearsals.Counts{}, rehearsals.ReasonNoSamples)
+	s.wantRehearsal(s.rehearse(noNote), rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{}, rehearsalapi.ReasonNoSamples)
 	s.sendTo(s.Node, "/echo", `{"id": 1}`)
 	s.awaitSamples(noNote, "echo", 1)
 	s.sendTo(s.Node, "/quote", `{"id": 1, "note": "PRIVATE"}`)
@@ -105,9 +105,9 @@ func TestRehearsalOnOneNode(t *testing.T) {
 	s.sub("setting", func(s *site) {
 		const echo = "{kind: channel, name: echo, spec: {method: POST, service: echo, messages: {samples: 10}, "
 		r := s.rehearse(definitionChange(echo + "path: /other}}"))
-		s.wantRehearsal(r, rehearsals.VerdictDifferent, rehearsals.Counts{Rejected: 1}, rehearsals.ReasonSetting)
+		s.wantRehearsal(r, rehearsalapi.VerdictDifferent, rehearsalapi.Counts{Rejected: 1}, rehearsalapi.ReasonSetting)
 		r = s.rehearse(definitionChange(echo + "path: /echo, timeout: 7s}}"))
-		s.wantRehearsal(r, rehearsals.VerdictPartial, rehearsals.Counts{Equal: 1}, rehearsals.ReasonSetting)
+		s.wantRehearsal(r, rehearsalapi.VerdictPartial, rehearsalapi.Counts{Equal: 1}, rehearsalapi.ReasonSetting)
 	})
 	s.sub("limit and new revision", func(s *site) {
 		release := partner.hold()
@@ -127,12 +127,12 @@ func TestRehearsalOnOneNode(t *testing.T) {
 	s.sub("loop", func(s *site) {
 		s.Apply("{kind: variable, name: other, spec: {value: 2}}")
 		code := strings.Replace(rehearsedCode, `name: "quote", handle(ctx, o: any) {`, `name: "quote", timeout: "1s", handle(ctx, o: any) { for (;;) {}`, 1)
-		s.wantRehearsal(s.rehearse(packageChange("shop", code)), rehearsals.VerdictDifferent, rehearsals.Counts{Equal: 1, Rejected: 1})
+		s.wantRehearsal(s.rehearse(packageChange("shop", code)), rehearsalapi.VerdictDifferent, rehearsalapi.Counts{Equal: 1, Rejected: 1})
 		s.sendTo(s.Node, "/quote", `{"id": 2}`)
 	})
 }
 
-func checkRehearsalAccess(s *site, change rehearsals.Request) {
+func checkRehearsalAccess(s *site, change rehearsalapi.Request) {
 	t, ctx := s.t, s.t.Context()
 	ala, ola := s.clientAs("ala", odb.Developer), s.clientAs("ola", odb.Developer)
 	_, err := startRehearsal(t, s.clientAs("operator", odb.Operator), change)
@@ -147,7 +147,7 @@ func checkRehearsalAccess(s *site, change rehearsals.Request) {
 	onlySummary("an admin", s.API)
 	kittest.WantProblem(t, cancelRehearsal(t, ola, r.ID), http.StatusForbidden, "ala started")
 	s.must(cancelRehearsal(t, s.API, r.ID))
-	s.equal("the state after a late cancel", showRehearsal(t, ala, r.ID).State, rehearsals.Finished)
+	s.equal("the state after a late cancel", showRehearsal(t, ala, r.ID).State, rehearsalapi.Finished)
 
 	var audit string
 	testkit.Eventually(t, "the result is audited", func() bool {
@@ -170,7 +170,7 @@ func rejectBadRehearsals(s *site) {
 	both.Merge = &api.MergeRequest{}
 	conflicting := definitionChange("{kind: channel, name: echo, spec: {method: POST, path: /other, service: echo}}")
 	conflicting.Merge.Local = nil
-	for text, in := range map[string]rehearsals.Request{
+	for text, in := range map[string]rehearsalapi.Request{
 		"exactly one": {},
 		"one change":  both,
 		"index.ts":    packageChange("shop", "export const = ;"),
@@ -181,6 +181,6 @@ func rejectBadRehearsals(s *site) {
 			s.t.Errorf("got %v; want an error with %q", err, text)
 		}
 	}
-	_, err := client.Call(s.t.Context(), s.API, rehearsals.ShowRehearsal, rehearsals.IDInput{ID: "unknown"})
+	_, err := client.Call(s.t.Context(), s.API, rehearsalapi.ShowRehearsal, rehearsalapi.IDInput{ID: "unknown"})
 	kittest.WantProblem(s.t, err, http.StatusNotFound, "rehearse again")
 }

@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func (s *site) tryResend(id string, in client.Resend) api.Resent {
@@ -28,7 +28,7 @@ func (s *site) tryResend(id string, in client.Resend) api.Resent {
 func (s *site) awaitFailedInputs(want int64) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		var summary integrations.Summary
+		var summary integrationapi.Summary
 		if s.get("", &summary); summary.Failed != want || summary.Last.Invalid != nil {
 			return fmt.Errorf("got %+v; want %d failed inputs, and no reasons", summary, want)
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const toSecondAPI = "{name: second, connection: second, http: {method: POST}, fields: [{to: json.id, value: id}]}"
@@ -65,9 +65,9 @@ func (a *keyedAPI) String() (text string) {
 }
 
 // open checks the number of the integration's rejected records, and returns them, newest first.
-func (s *site) open(want int) []integrations.RejectedRecord {
+func (s *site) open(want int) []integrationapi.RejectedRecord {
 	s.t.Helper()
-	var page integrations.RejectedRecords
+	var page integrationapi.RejectedRecords
 	s.get("/rejected", &page)
 	if len(page.Items) != want {
 		s.t.Fatalf("got the rejected records %+v; want %d", page.Items, want)

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // partner is an API that refuses a quantity of 0, and repeats its response to a known Idempotency-Key.
@@ -101,6 +101,6 @@ func TestWebhookWaitsForLogin(t *testing.T) {
 	})
 	api.failWith.Store(0)
 	s.usePartner("unrelated")
-	s.await(integrations.RunDone)
+	s.await(integrationapi.RunDone)
 	s.received(api, 2, `/v1/orders/L1 {"qty":1}`)
 }

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/pause"
+	"signalbox.internal/node/wire/pauseapi"
 )
 
 // Two nodes deliver a backlog while the third is off, and are then lost. The rescued third repeats nothing unasked.
@@ -30,8 +30,8 @@ func TestARescueRepeatsNothingUnasked(t *testing.T) {
 		return n.Do(http.MethodPost, path, message, "Content-Type", "application/json").Status
 	}
 	decide := func(decision string) {
-		in := wire.Body[pause.RestoreDecision]{Body: pause.RestoreDecision{Decision: decision, Channels: []string{"queued"}}}
-		kittest.Must(client.Call(t.Context(), survivor.API, pause.DecideRestored, in))(t)
+		in := wire.Body[pauseapi.RestoreDecision]{Body: pauseapi.RestoreDecision{Decision: decision, Channels: []string{"queued"}}}
+		kittest.Must(client.Call(t.Context(), survivor.API, pauseapi.DecideRestored, in))(t)
 	}
 	changed := []string{"steps:", "steps:\n  - changed: {key: [sku]}"}
 	s.deployStock("keyed", nil, append(append(stockFrom("channel: {path: /keyed, method: POST}"), changed...),
@@ -64,11 +64,11 @@ func TestARescueRepeatsNothingUnasked(t *testing.T) {
 	})
 	s.awaitChannel(api.ChannelPaused)
 	s.becomes("a target with a key", "200", func() (any, error) { return post(survivor, "/keyed"), nil })
-	decide(pause.Discard)
+	decide(pauseapi.Discard)
 	s.post(message)
 	s.awaitChannel(api.ChannelPaused)
 	s.equal("before the second decision", partner, "A=1")
-	decide(pause.Deliver)
+	decide(pauseapi.Deliver)
 	s.becomes("after it", "A=1 A=1", func() (any, error) { return partner, nil })
 }
 
@@ -98,7 +98,7 @@ func TestAnOlderODBRepeatsNothingUnasked(t *testing.T) {
 	kittest.Must(s.API.AcceptODB(t.Context()))(t)
 	s.awaitChannel(api.ChannelPaused)
 	s.equal("before the decision", partner, "A=1")
-	in := wire.Body[pause.RestoreDecision]{Body: pause.RestoreDecision{Decision: pause.Deliver, Channels: []string{"queued"}}}
-	kittest.Must(client.Call(t.Context(), s.API, pause.DecideRestored, in))(t)
+	in := wire.Body[pauseapi.RestoreDecision]{Body: pauseapi.RestoreDecision{Decision: pauseapi.Deliver, Channels: []string{"queued"}}}
+	kittest.Must(client.Call(t.Context(), s.API, pauseapi.DecideRestored, in))(t)
 	s.becomes("after it", "A=1 A=1", func() (any, error) { return partner, nil })
 }

@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // accountsAPI numbers the accounts that it creates. It ignores idempotency keys, so that every repetition shows.
@@ -127,7 +127,7 @@ func supplyResponse(s *site, api *accountsAPI) {
 	s.rejected(4, "lacks the field id")
 	s.rejected(5, "too large")
 	s.equal("missing", s.rejections()[0].Missing, "[$responses.account.id]")
-	var summary integrations.Summary
+	var summary integrationapi.Summary
 	s.get("", &summary)
 	s.equal("changed input", summary.Missing, "[]")
 
@@ -196,7 +196,7 @@ func rejectErrorDocuments(s *site, api *accountsAPI) {
 	s.drop("login.csv", contactHeader+"Wait,Ann,1\n")
 	s.failed("rejected login")
 	api.respond("Wait", `{"id":1}`)
-	s.equal("the file has waited for the login", s.await(integrations.RunDone).Counts, integrations.Counts{Read: 1, Written: 1})
+	s.equal("the file has waited for the login", s.await(integrationapi.RunDone).Counts, integrationapi.Counts{Read: 1, Written: 1})
 	s.deployAccounts("contacts', error_response: reject}", "contacts', error_response: accept}")
 	s.drop("accepted.csv", contactHeader+"Acme,p0,1\n")
 	s.done(1, 0, 0)

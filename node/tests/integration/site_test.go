@@ -19,7 +19,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // site is a node with the folder "out". Its methods concern the integration that was deployed last.
@@ -29,8 +29,8 @@ type site struct {
 	admin   *http.Client
 	in, out string
 	name    string
-	last    integrations.Run // the run that await returned last
-	awaited map[string]bool  // attempts that await has returned
+	last    integrationapi.Run // the run that await returned last
+	awaited map[string]bool    // attempts that await has returned
 }
 
 func newSite(t *testing.T) *site {
@@ -189,10 +189,10 @@ func (s *site) get(path string, into any) {
 }
 
 // await waits for a run to reach one of the given states anew.
-func (s *site) await(states ...string) integrations.Run {
+func (s *site) await(states ...string) integrationapi.Run {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		var activity integrations.Activity
+		var activity integrationapi.Activity
 		s.get("/runs", &activity)
 		for _, run := range slices.Backward(activity.Runs) {
 			if id := run.ID + run.State; slices.Contains(states, run.State) && !s.awaited[id] {
@@ -209,10 +209,10 @@ func (s *site) await(states ...string) integrations.Run {
 // done checks the counts of the next run.
 func (s *site) done(written, skipped, rejected int64) {
 	s.t.Helper()
-	want := integrations.Counts{Read: written + skipped + rejected, Written: written, Skipped: skipped, Rejected: rejected}
-	run := s.await(integrations.RunDone, integrations.RunFailed)
+	want := integrationapi.Counts{Read: written + skipped + rejected, Written: written, Skipped: skipped, Rejected: rejected}
+	run := s.await(integrationapi.RunDone, integrationapi.RunFailed)
 	want.Repeated = run.Counts.Repeated // it is not an outcome
-	if run.State != integrations.RunDone || run.Counts != want {
+	if run.State != integrationapi.RunDone || run.Counts != want {
 		s.t.Fatalf("got the run %+v, which rejected %+v; want %+v", run, s.rejections(), want)
 	}
 }
@@ -220,14 +220,14 @@ func (s *site) done(written, skipped, rejected int64) {
 // failed checks the error of the next run.
 func (s *site) failed(reason string) {
 	s.t.Helper()
-	if run := s.await(integrations.RunDone, integrations.RunFailed); run.State != integrations.RunFailed || !strings.Contains(run.Error, reason) {
+	if run := s.await(integrationapi.RunDone, integrationapi.RunFailed); run.State != integrationapi.RunFailed || !strings.Contains(run.Error, reason) {
 		s.t.Fatalf("got the run %+v; want the error %q", run, reason)
 	}
 }
 
-func (s *site) rejections() []integrations.RejectedRecord {
+func (s *site) rejections() []integrationapi.RejectedRecord {
 	s.t.Helper()
-	var page integrations.RejectedRecords
+	var page integrationapi.RejectedRecords
 	s.get("/rejected?run="+s.last.ID, &page)
 	return page.Items
 }
@@ -236,7 +236,9 @@ func (s *site) rejections() []integrations.RejectedRecord {
 func (s *site) rejected(line int, reason string) string {
 	s.t.Helper()
 	records := s.rejections()
-	i := slices.IndexFunc(records, func(r integrations.RejectedRecord) bool { return r.Line == line && strings.Contains(r.Reason, reason) })
+	i := slices.IndexFunc(records, func(r integrationapi.RejectedRecord) bool {
+		return r.Line == line && strings.Contains(r.Reason, reason)
+	})
 	if i < 0 {
 		s.t.Fatalf("got the rejected records %+v; want line %d with %q", records, line, reason)
 	}

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb/sqliteuri"
 )
 
@@ -172,7 +172,7 @@ func distinguishKeys(s *site, db database) {
 	s.exec(db, "ALTER TABLE events MODIFY at datetime(0) NOT NULL")
 	s.drop("2.json", `[{"code":"b","at":"2027-10-31T00:30:00.4Z","n":5,"note":null}]`)
 	s.failed("instead of datetime(6)")
-	s.saveAgain(func(*integrations.SaveRequest) {})
+	s.saveAgain(func(*integrationapi.SaveRequest) {})
 	s.drop("3.json", `[{"code":"b","at":"2027-10-31T00:30:00.4Z","n":5,"note":null},{"code":"c","at":"2027-03-01T00:00:00Z","n":6,"note":null}]`)
 	s.done(1, 0, 1)
 	s.hasRows(db, query, "1, x ", "4,", "6,NULL")

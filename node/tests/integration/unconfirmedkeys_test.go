@@ -12,16 +12,16 @@ import (
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // unconfirmedKeys expects the integration's question, as in "2 changed", and returns its ID.
 func (s *site) unconfirmedKeys(want string) (id string) {
 	s.t.Helper()
 	got := ""
-	for _, item := range kittest.Must(client.Call(s.t.Context(), s.API, todo.ListTodo, wire.None{}))(s.t).Items {
-		if item.Kind == todo.KindUnconfirmedKeys && item.Subject == s.name {
+	for _, item := range kittest.Must(client.Call(s.t.Context(), s.API, todoapi.ListTodo, wire.None{}))(s.t).Items {
+		if item.Kind == todoapi.KindUnconfirmedKeys && item.Subject == s.name {
 			got, id = fmt.Sprint(item.Count, " ", item.Unconfirmed.Reason), item.Unconfirmed.ID
 		}
 	}
@@ -30,8 +30,8 @@ func (s *site) unconfirmedKeys(want string) (id string) {
 }
 
 func (s *site) decideKeys(id, action string) error {
-	in := wire.NameAndBody[integrations.KeysDecision]{Name: s.name, Body: integrations.KeysDecision{ID: id, Action: action}}
-	_, err := client.Call(s.t.Context(), s.API, integrations.DecideUnconfirmedKeys, in)
+	in := wire.NameAndBody[integrationapi.KeysDecision]{Name: s.name, Body: integrationapi.KeysDecision{ID: id, Action: action}}
+	_, err := client.Call(s.t.Context(), s.API, integrationapi.DecideUnconfirmedKeys, in)
 	return err
 }
 
@@ -41,13 +41,13 @@ func changesAfterUndo(s *site) {
 	s.saveEdited(false, func(m *model.Model) { m.Targets[0].Fields[1].Value = &model.Value{Constant: "9"} })
 	id := s.unconfirmedKeys("2 changed")
 	s.equal("an unknown action fails", s.decideKeys(id, "later") != nil, true)
-	s.must(s.decideKeys(id, integrations.KeysAccept))
-	s.equal("a second decision fails", s.decideKeys(id, integrations.KeysRedeliver) != nil, true)
+	s.must(s.decideKeys(id, integrationapi.KeysAccept))
+	s.equal("a second decision fails", s.decideKeys(id, integrationapi.KeysRedeliver) != nil, true)
 	s.passes(partner, "A=1 B=3", "B=9")
 
 	s.saveEdited(false, func(m *model.Model) { m.Targets[0].Fields[1].Value = &model.Value{From: "qty"} })
 	s.passes(partner, "A=1 B=3 C=4", "C=4")
-	s.must(s.decideKeys(s.unconfirmedKeys("2 changed"), integrations.KeysRedeliver))
+	s.must(s.decideKeys(s.unconfirmedKeys("2 changed"), integrationapi.KeysRedeliver))
 	s.passes(partner, "A=1 B=3 C=4", "A=1 B=3")
 	s.unconfirmedKeys("")
 }
@@ -68,7 +68,7 @@ func TestChangesAfterRestore(t *testing.T) {
 	kittest.DeliverRestored(t, restored.API)
 	s.equal("after the backup", send(s, 8), "A=8")
 	s.equal("before the decision", send(restored, 10), "")
-	s.must(restored.decideKeys(restored.unconfirmedKeys("1 restored"), integrations.KeysRedeliver))
+	s.must(restored.decideKeys(restored.unconfirmedKeys("1 restored"), integrationapi.KeysRedeliver))
 	s.equal("after the decision", send(restored, 10), "A=10")
 }
 

@@ -5,14 +5,14 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/pause"
+	"signalbox.internal/node/wire/pauseapi"
 )
 
 // DeliverRestored releases all backlogs that a restore holds.
 func DeliverRestored(t *testing.T, c *client.Client) {
 	t.Helper()
-	decision := wire.Body[pause.RestoreDecision]{Body: pause.RestoreDecision{Decision: pause.Deliver, All: true}}
-	Must(client.Call(t.Context(), c, pause.DecideRestored, decision))(t)
+	decision := wire.Body[pauseapi.RestoreDecision]{Body: pauseapi.RestoreDecision{Decision: pauseapi.Deliver, All: true}}
+	Must(client.Call(t.Context(), c, pauseapi.DecideRestored, decision))(t)
 }
 
 // SendRestored sends the messages anyway that a resend has held back because they predate a restore. It returns the

@@ -18,8 +18,8 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/definitions"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -66,8 +66,8 @@ func applyText(t *testing.T, c *client.Client, text string) (client.Applied, err
 func settingsToReview(t *testing.T, c *client.Client) string {
 	t.Helper()
 	var all []string
-	for _, item := range kittest.Must(client.Call(t.Context(), c, todo.ListTodo, wire.None{}))(t).Items {
-		if item.Kind == todo.KindSetting {
+	for _, item := range kittest.Must(client.Call(t.Context(), c, todoapi.ListTodo, wire.None{}))(t).Items {
+		if item.Kind == todoapi.KindSetting {
 			all = append(all, item.Subject+":"+item.Reason)
 		}
 	}
@@ -169,8 +169,8 @@ func TestFormerDefaultsAcrossAnUpgrade(t *testing.T) {
 	}
 
 	review := func(kind, name string, adopt bool) error {
-		in := definitions.ReviewSettingInput{Kind: kind, Name: name, Body: definitions.SettingDecision{Adopt: adopt}}
-		_, err := client.Call(ctx, last.API, definitions.ReviewSetting, in)
+		in := definitionapi.ReviewSettingInput{Kind: kind, Name: name, Body: definitionapi.SettingDecision{Adopt: adopt}}
+		_, err := client.Call(ctx, last.API, definitionapi.ReviewSetting, in)
 		return err
 	}
 	kittest.WantProblem(t, review("security", "tokens", true), http.StatusUnprocessableEntity, "set that field")

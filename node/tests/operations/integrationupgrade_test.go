@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/definitions"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 // upsertOf returns an integration that skips the records with one SKU.
@@ -91,7 +91,7 @@ func TestIntegrationsRunFromTheirYAMLAfterAnUpgrade(t *testing.T) {
 	}
 
 	keep := func(service string) error {
-		_, err := client.Call(t.Context(), first.API, definitions.ReviewSetting, definitions.ReviewSettingInput{Kind: "service", Name: service})
+		_, err := client.Call(t.Context(), first.API, definitionapi.ReviewSetting, definitionapi.ReviewSettingInput{Kind: "service", Name: service})
 		return err
 	}
 	kittest.Check(t, keep("plain.run"))

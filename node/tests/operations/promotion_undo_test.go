@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 func shopCode(version string) string {
@@ -26,7 +26,7 @@ func shopProject(yaml string) api.MergeRequest {
 }
 
 func discardDrift(t *testing.T, n *nodetest.Node, id string) (api.Merge, error) {
-	return client.Call(t.Context(), n.API, promotions.DiscardDrift, wire.Body[promotions.DiscardRequest]{Body: promotions.DiscardRequest{TargetID: id}})
+	return client.Call(t.Context(), n.API, promotionapi.DiscardDrift, wire.Body[promotionapi.DiscardRequest]{Body: promotionapi.DiscardRequest{TargetID: id}})
 }
 
 func TestDiscardRestoresOneItem(t *testing.T) {
@@ -86,7 +86,7 @@ func TestRevertedPromotions(t *testing.T) {
 	}
 	wantReverted := func(want ...int64) api.Drift {
 		t.Helper()
-		got := kittest.Must(client.Call(ctx, n.API, promotions.Drift, wire.None{}))(t)
+		got := kittest.Must(client.Call(ctx, n.API, promotionapi.Drift, wire.None{}))(t)
 		if !slices.Equal(got.Reverted, want) {
 			t.Fatalf("got the reverted promotions %v, want %v", got.Reverted, want)
 		}

@@ -13,7 +13,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"

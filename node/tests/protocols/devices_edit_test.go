@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // Each node delivers its own backlog, so readings would be reordered if another node took over.
@@ -49,8 +49,8 @@ func newForwarder(t *testing.T, attempts int) *forwarder {
 	n, _ := startNodeIn(t, testkit.DataDir(t))
 	f.node, f.bufferedSite = n, newBufferedSite(t, n.API)
 	n.Apply(fmt.Sprintf(`{kind: outgoing, name: api, spec: {url: %q, allow: [127.0.0.1], breaker: {failures: 0}}}`, receiver.URL))
-	var code integrations.Code
-	f.must(nil, n.API.StarterCode(t.Context(), integrations.CodeRequest{Name: "readings", Language: "typescript", Target: "http", Connection: "api", WithChannel: true}, &code))
+	var code integrationapi.Code
+	f.must(nil, n.API.StarterCode(t.Context(), integrationapi.CodeRequest{Name: "readings", Language: "typescript", Target: "http", Connection: "api", WithChannel: true}, &code))
 	f.must(n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{{Name: "readings", Files: code.Files}}}))
 	f.poll("1s", fmt.Sprintf("service: readings.forward, attempts: %d", attempts))
 	testkit.Eventually(t, "the first reading is posted", func() bool { return len(f.received()) > 0 })

@@ -18,7 +18,7 @@ import (
 	builder "signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // Replies of a [byteReceiver] that are not an acknowledgement code.
@@ -130,7 +130,7 @@ func saveIntegration(t *testing.T, n *nodetest.Node, text string) {
 	t.Helper()
 	m, err := builder.Parse([]byte(text))
 	kittest.Check(t, err)
-	kittest.Check(t, n.API.EditIntegration(t.Context(), "save", integrations.SaveRequest{Model: m}, &integrations.Saved{}))
+	kittest.Check(t, n.API.EditIntegration(t.Context(), "save", integrationapi.SaveRequest{Model: m}, &integrationapi.Saved{}))
 }
 
 // saveRelay saves an integration with an HL7 source, and returns its address. settings continue its channel.

@@ -14,8 +14,8 @@ import (
 	builder "signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/integrations"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 const labPatches = `fields: [{to: MSH-5, value: {constant: "L&B"}}, {to: PID-9, value: PID-5}, {to: PID-19, clear: true}, {to: "OBX[].OBX-11", value: {constant: C}}]`
@@ -122,7 +122,7 @@ func TestHL7TargetFromRows(t *testing.T) {
 func unknownHL7(t *testing.T, n *nodetest.Node, subject string) (decision client.OnceDecision) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		list, err := client.Call(t.Context(), n.API, todowire.ListTodoWithContent, struct{}{})
+		list, err := client.Call(t.Context(), n.API, todoapi.ListTodoWithContent, struct{}{})
 		for _, item := range list.Items {
 			if o := item.Outcomes; len(o) == 1 && o[0].Kind == "hl7" && o[0].Subject == subject {
 				decision = client.OnceDecision{Key: o[0].Key, Version: o[0].Version}
@@ -171,9 +171,9 @@ func TestHL7TargetPreviewAndPython(t *testing.T) {
 	const target = `{name: lab, connection: lab, hl7: {drop: [NK1]}, fields: [{to: PID-5.1, value: {constant: "A|B"}}]}`
 	m, err := builder.Parse([]byte("name: a\nsource: {format: hl7, channel: {transport: tcp, tcp: {listen: ':2575'}}}\ntargets: [" + target + "]"))
 	kittest.Check(t, err)
-	var preview integrations.Preview
-	sample := &integrations.Sample{Content: []byte("MSH|^~\\&|||||||ADT^A01|1\nPID|1||||Doe^John\nNK1|1\n")}
-	kittest.Check(t, n.API.EditIntegration(t.Context(), "preview", integrations.PreviewRequest{Model: m, Sample: sample}, &preview))
+	var preview integrationapi.Preview
+	sample := &integrationapi.Sample{Content: []byte("MSH|^~\\&|||||||ADT^A01|1\nPID|1||||Doe^John\nNK1|1\n")}
+	kittest.Check(t, n.API.EditIntegration(t.Context(), "preview", integrationapi.PreviewRequest{Model: m, Sample: sample}, &preview))
 	const want = `"title":"ADT^A01 1","changes":[{"field":"PID-5","before":"Doe^John","after":"A\\F\\B^John"}],"dropped":["NK1"]`
 	if got := kittest.JSON(t, preview.Data); !strings.Contains(got, want) {
 		t.Errorf("got %s, %s; want %s", got, preview.Error, want)

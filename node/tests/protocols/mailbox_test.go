@@ -16,8 +16,8 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/consents"
-	"signalbox.internal/node/wire/mailboxes"
+	"signalbox.internal/node/wire/consentapi"
+	"signalbox.internal/node/wire/mailboxapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,7 +29,7 @@ type mailboxSite struct {
 	provider    *testservers.OIDCProvider
 	relay       *mailtest.SMTP
 	inbox       mailtest.Mailbox
-	input       mailboxes.Mailbox
+	input       mailboxapi.Mailbox
 }
 
 func newMailboxSite(t *testing.T) *mailboxSite {
@@ -40,17 +40,17 @@ func newMailboxSite(t *testing.T) *mailboxSite {
 	s.first = nodetest.Start(t, nodetest.Options{Log: s.log, Settings: map[string]string{"odb": "replicated", "network": "bench"}})
 	s.next = nodetest.Join(t, "next", s.first.JoinToken(client.CreateJoinToken{}).Token)
 	kittest.AwaitMembers(t, s.first, s.next)
-	s.input = mailboxes.Mailbox{
-		Provider: mailboxes.Microsoft, Name: "office", Address: s.inbox.User, ClientID: s.provider.User, ClientSecret: s.provider.Password, Send: true, Receive: true,
+	s.input = mailboxapi.Mailbox{
+		Provider: mailboxapi.Microsoft, Name: "office", Address: s.inbox.User, ClientID: s.provider.User, ClientSecret: s.provider.Password, Send: true, Receive: true,
 		AuthorizationURL: s.provider.Issuer + "/auth", TokenURL: s.provider.Issuer + "/token",
 		SMTPServer: fmt.Sprint("127.0.0.1:", submission), IMAPServer: server.Address(), TLSMode: odb.TLSNone, Allow: []string{"127.0.0.1"},
 	}
 	return s
 }
 
-func (s *mailboxSite) connect(in mailboxes.Mailbox, want string) {
+func (s *mailboxSite) connect(in mailboxapi.Mailbox, want string) {
 	s.t.Helper()
-	got, err := client.Call(s.t.Context(), s.first.API, mailboxes.ConnectMailbox, wire.Body[mailboxes.Mailbox]{Body: in})
+	got, err := client.Call(s.t.Context(), s.first.API, mailboxapi.ConnectMailbox, wire.Body[mailboxapi.Mailbox]{Body: in})
 	if err != nil || got.State != want {
 		s.t.Fatalf("got %+v, %v; want the state %s", got, err, want)
 	}
@@ -107,10 +107,10 @@ func TestMailboxWithOAuth(t *testing.T) {
 	s.revokeAndRenew()
 	s.wantRolesAndAudit()
 	google := s.input
-	google.Provider, google.Name = mailboxes.Google, "gmail"
-	s.connect(google, mailboxes.SignInRequired)
+	google.Provider, google.Name = mailboxapi.Google, "gmail"
+	s.connect(google, mailboxapi.SignInRequired)
 	kittest.Check(t, s.signIn("gmail", "ann"))
-	s.connect(google, mailboxes.Saved)
+	s.connect(google, mailboxapi.Saved)
 }
 
 // setUp succeeds after a wrong client secret and a sign-in with the wrong account.
@@ -118,20 +118,20 @@ func (s *mailboxSite) setUp() {
 	t := s.t
 	wrong := s.input
 	wrong.ClientSecret = "mistyped-s3cret"
-	s.connect(wrong, mailboxes.SignInRequired)
+	s.connect(wrong, mailboxapi.SignInRequired)
 	err := s.signIn("office", "ann")
 	if problem, ok := errors.AsType[*client.Problem](err); !ok || !problem.Diagnosis.Is(base.CauseOAuthClientRejected) {
 		t.Fatalf("with a wrong client secret: %v", err)
 	}
-	s.connect(s.input, mailboxes.SignInRequired)
+	s.connect(s.input, mailboxapi.SignInRequired)
 	kittest.Check(t, s.signIn("office", "bob"))
-	s.connect(s.input, mailboxes.TestFailed)
+	s.connect(s.input, mailboxapi.TestFailed)
 	_, err = s.first.API.Definition(t.Context(), "outgoing", "office-smtp")
 	kittest.WantProblem(t, err, http.StatusNotFound, "office-smtp")
 	kittest.Check(t, s.signIn("office", "ann"))
-	s.connect(s.input, mailboxes.Saved)
-	s.connect(s.input, mailboxes.Saved) // as after a lost response
-	_, err = client.Call(t.Context(), s.first.API, mailboxes.ConnectMailbox, wire.Body[mailboxes.Mailbox]{Body: wrong})
+	s.connect(s.input, mailboxapi.Saved)
+	s.connect(s.input, mailboxapi.Saved) // as after a lost response
+	_, err = client.Call(t.Context(), s.first.API, mailboxapi.ConnectMailbox, wire.Body[mailboxapi.Mailbox]{Body: wrong})
 	kittest.WantProblem(t, err, http.StatusConflict, "already exists")
 }
 
@@ -163,7 +163,7 @@ func (s *mailboxSite) wantRolesAndAudit() {
 	token := kittest.Must(s.first.API.CreateToken(t.Context(), client.CreateToken{Account: "olga", NoExpiry: true}))(t)
 	operator := nodetest.NewClient(t, s.first.Control, s.first.CA, token.Secret)
 	kittest.WantProblem(t, operator.ConsentWithBrowser(t.Context(), "renamed", nil), http.StatusForbidden, "developer")
-	if consent, err := client.Call(t.Context(), operator, consents.ShowConsent, wire.Name{Name: "renamed"}); err != nil || !consent.Valid {
+	if consent, err := client.Call(t.Context(), operator, consentapi.ShowConsent, wire.Name{Name: "renamed"}); err != nil || !consent.Valid {
 		t.Errorf("got %+v, %v; want a valid sign-in", consent, err)
 	}
 	var audit string

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 func TestMCPStatusHasTheReasonOfADeliberateFailure(t *testing.T) {
@@ -29,8 +29,8 @@ func TestMCPApproval(t *testing.T) {
 	a.succeeds("flow", refundOf("1", "b"), `"started":false`)
 	a.awaitResult("workflow_status", runOf("1"), `"state":"waiting","finished":false,"question":"Refund 1?"`)
 	testkit.Eventually(t, "the question is in the to-do list", func() bool {
-		list, _ := client.Call(t.Context(), a.API, todo.ListTodo, wire.None{})
-		return slices.ContainsFunc(list.Items, func(item todo.TodoItem) bool { return item.Kind == todo.KindApproval })
+		list, _ := client.Call(t.Context(), a.API, todoapi.ListTodo, wire.None{})
+		return slices.ContainsFunc(list.Items, func(item todoapi.TodoItem) bool { return item.Kind == todoapi.KindApproval })
 	})
 
 	kittest.WantInvoke(t, a.API, "flow", `{"no":"2"}`, `"started":true`)

@@ -15,8 +15,8 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/tests/kittest"
-	"signalbox.internal/node/wire/promotions"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -43,7 +43,7 @@ func kindsOfWork() map[string]workKind {
 		"request": {
 			define: defineChannel("method: POST, path: /NAME"), offer: offerRequest,
 			listedAs: base.WorkRequest, verifiedAs: "service",
-			finding: api.ConditionUnresolved, todoKind: todo.KindFailedMessages, todoAction: todo.ActionResend,
+			finding: api.ConditionUnresolved, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
 			exempt: map[string]string{
 				"admission": "its caller waits, so it starts at once, and background work leaves room for it",
 				"pause":     "its caller waits, so it cannot be held; it fails on a paused connection instead",
@@ -52,32 +52,32 @@ func kindsOfWork() map[string]workKind {
 		"message": {
 			define: defineChannel(topicSource), offer: offerMessage, paused: channelPaused,
 			listedAs: base.WorkMessage, verifiedAs: "service",
-			finding: api.ConditionUnresolved, todoKind: todo.KindFailedMessages, todoAction: todo.ActionResend,
+			finding: api.ConditionUnresolved, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
 		},
 		"file": {
 			define: defineFileChannel, offer: offerFile, paused: channelPaused,
 			listedAs: base.WorkFile, verifiedAs: "service",
-			finding: api.ConditionUnresolved, todoKind: todo.KindFailedMessages, todoAction: todo.ActionResend,
+			finding: api.ConditionUnresolved, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
 		},
 		"job": {
 			define: defineJob, offer: offerJobRun, paused: jobPaused,
 			listedAs: base.WorkJob, verifiedAs: "service",
-			finding: api.ConditionJobFailed, todoKind: todo.KindFailedMessages, todoAction: todo.ActionResend,
+			finding: api.ConditionJobFailed, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
 		},
 		"record": {
 			define: defineIntegration, offer: offerMessage, paused: channelPaused,
-			listedAs: base.WorkMessage, verifiedAs: promotions.KindIntegration,
-			finding: api.ConditionUnresolved, todoKind: todo.KindRejectedRecords, todoAction: todo.ActionCorrect,
+			listedAs: base.WorkMessage, verifiedAs: promotionapi.KindIntegration,
+			finding: api.ConditionUnresolved, todoKind: todoapi.KindRejectedRecords, todoAction: todoapi.ActionCorrect,
 		},
 		"step": {
 			define: defineWorkflow, offer: offerWorkflowRun, paused: stepPaused,
-			listedAs: base.WorkWorkflowStep, verifiedAs: promotions.KindWorkflow,
-			finding: api.ConditionWorkflowParked, todoKind: todo.KindParkedRun, todoAction: todo.ActionRetry,
+			listedAs: base.WorkWorkflowStep, verifiedAs: promotionapi.KindWorkflow,
+			finding: api.ConditionWorkflowParked, todoKind: todoapi.KindParkedRun, todoAction: todoapi.ActionRetry,
 		},
 		"write": {
 			define: defineDeviceWrite, offer: offerMessage, paused: channelPaused,
 			listedAs: base.WorkMessage, verifiedAs: "service",
-			finding: api.ConditionUnknownOutcome, todoKind: todo.KindOutcome, todoAction: todo.ActionSettle,
+			finding: api.ConditionUnknownOutcome, todoKind: todoapi.KindOutcome, todoAction: todoapi.ActionSettle,
 			exempt: map[string]string{"admission": "a device's connection has neither a rate limit nor throttling"},
 		},
 	}

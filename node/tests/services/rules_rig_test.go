@@ -22,7 +22,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/sqldb"
@@ -116,7 +116,7 @@ func (c *cell) fail() {
 func (c *cell) repair() {
 	ctx, item := c.t.Context(), c.awaitTodoItem()
 	switch item.Action {
-	case todo.ActionResend:
+	case todoapi.ActionResend:
 		// A file's failure is listed just before the file reaches the failed folder, and cannot be resent until then.
 		testkit.Succeeds(c.t, func() error {
 			resent := kittest.Must(c.API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Cause: item.Failure.Cause, Unresolved: true}}))(c.t)
@@ -125,12 +125,12 @@ func (c *cell) repair() {
 			}
 			return nil
 		})
-	case todo.ActionCorrect:
+	case todoapi.ActionCorrect:
 		kittest.Must(c.API.Resend(ctx, client.Resend{IDs: []string{item.Records[0].ID}}))(c.t)
-	case todo.ActionRetry:
+	case todoapi.ActionRetry:
 		run := api.WorkflowRunRef{Workflow: item.Subject, ID: item.Runs[0].ID, Version: item.Runs[0].Version}
 		kittest.Must(c.API.ActOnWorkflowRuns(ctx, api.RunRetry, api.WorkflowAction{Runs: []api.WorkflowRunRef{run}}))(c.t)
-	case todo.ActionSettle:
+	case todoapi.ActionSettle:
 		testkit.Eventually(c.t, "the message has failed, so that the decision resends it", func() bool {
 			failed := kittest.Must(c.API.Messages(ctx, client.MessageQuery{Service: c.service, Unresolved: true}))(c.t).Items
 			return len(failed) == 1 && failed[0].DeadLetter != ""
@@ -139,17 +139,17 @@ func (c *cell) repair() {
 	}
 }
 
-func (c *cell) ownItems(list todo.TodoList) []todo.TodoItem {
-	return slices.DeleteFunc(list.Items, func(i todo.TodoItem) bool { return !c.owns(i.Subject) })
+func (c *cell) ownItems(list todoapi.TodoList) []todoapi.TodoItem {
+	return slices.DeleteFunc(list.Items, func(i todoapi.TodoItem) bool { return !c.owns(i.Subject) })
 }
 
-func (c *cell) todoItems() []todo.TodoItem {
-	return c.ownItems(kittest.Must(client.Call(c.t.Context(), c.API, todo.ListTodo, wire.None{}))(c.t))
+func (c *cell) todoItems() []todoapi.TodoItem {
+	return c.ownItems(kittest.Must(client.Call(c.t.Context(), c.API, todoapi.ListTodo, wire.None{}))(c.t))
 }
 
 // awaitTodoItem returns the cell's only item, once that has the expected kind and action.
-func (c *cell) awaitTodoItem() todo.TodoItem {
-	var items []todo.TodoItem
+func (c *cell) awaitTodoItem() todoapi.TodoItem {
+	var items []todoapi.TodoItem
 	testkit.Succeeds(c.t, func() error {
 		items = c.todoItems()
 		if len(items) != 1 || items[0].Kind != c.work.todoKind || items[0].Action != c.work.todoAction || items[0].Count != 1 {

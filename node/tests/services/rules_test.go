@@ -15,8 +15,8 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -228,8 +228,8 @@ func (c *cell) readAll(reader *client.Client) string {
 	}
 	add(reader.Messages(ctx, client.MessageQuery{Service: c.service}))
 	add(reader.OnceRecords(ctx, client.OnceQuery{Service: c.service}))
-	add(client.Call(ctx, reader, integrations.ListRejectedRecords, integrations.ListRejectedRecordsInput{Name: c.name}))
-	for _, op := range []wire.Op[wire.None, todo.TodoList]{todo.ListTodo, todo.ListTodoWithContent} {
+	add(client.Call(ctx, reader, integrationapi.ListRejectedRecords, integrationapi.ListRejectedRecordsInput{Name: c.name}))
+	for _, op := range []wire.Op[wire.None, todoapi.TodoList]{todoapi.ListTodo, todoapi.ListTodoWithContent} {
 		list, err := client.Call(ctx, reader, op, wire.None{})
 		add(c.ownItems(list), err)
 	}

@@ -16,7 +16,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 const backlogSize = 10_000
@@ -51,12 +51,12 @@ func TestTodoWithLargeBacklogs(t *testing.T) {
 	}
 	load{runs: backlogSize, clients: 16}.send(t, n.Traffic+"/lose")
 	list := func() error {
-		got, err := client.Call(t.Context(), n.API, todo.ListTodo, wire.None{})
+		got, err := client.Call(t.Context(), n.API, todoapi.ListTodo, wire.None{})
 		counts := map[string]int64{}
 		for _, item := range got.Items {
 			counts[item.Kind] += item.Count
 		}
-		if err == nil && (counts[todo.KindApproval] != 10 || counts[todo.KindOutcome] != backlogSize || counts[todo.KindRejectedRecords] != backlogSize) {
+		if err == nil && (counts[todoapi.KindApproval] != 10 || counts[todoapi.KindOutcome] != backlogSize || counts[todoapi.KindRejectedRecords] != backlogSize) {
 			err = fmt.Errorf("the list counts %v, with the gaps %v", counts, got.Incomplete)
 		}
 		return err

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
-	repairs "signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 const approvalFlow = `import { service, t, workflow } from "@signalbox/sdk";
@@ -105,14 +105,14 @@ func TestChildWorkflows(t *testing.T) {
 	r.on("charge", status(http.StatusPaymentRequired))
 	r.start("declined")
 	r.await("declined", "failed")
-	if failed := child("declined", "failed"); failed.Reason != "child" || actOn(repairs.Rerun, failed).Changed {
+	if failed := child("declined", "failed"); failed.Reason != "child" || actOn(workflowapi.Rerun, failed).Changed {
 		t.Errorf("got the reason %q, want a child that only its parent can rerun", failed.Reason)
 	}
-	r.act(repairs.Rerun, "declined", api.WorkflowAction{})
+	r.act(workflowapi.Rerun, "declined", api.WorkflowAction{})
 	r.await("declined", "done")
 	r.wantCalls("reserve charge release reserve charge ship")
 
-	for action, want := range map[string]string{api.RunCancel: "reserve charge refund release", repairs.Close: "reserve charge"} {
+	for action, want := range map[string]string{api.RunCancel: "reserve charge refund release", workflowapi.Close: "reserve charge"} {
 		r.post("/start", fmt.Sprintf(`{"no":%q,"hold":true}`, action), http.StatusOK)
 		child(action, "waiting")
 		r.act(action, action, api.WorkflowAction{})

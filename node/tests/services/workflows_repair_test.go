@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
-	workflowswire "signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -39,15 +39,15 @@ func TestRerunRepeatsTheStepsWithNewMessageIDs(t *testing.T) {
 		for _, q := range r.wantCalls("reserve charge ship refund release") {
 			keys = append(keys, q.key)
 		}
-		dry := r.try(workflowswire.Rerun, "a", api.WorkflowAction{DryRun: true})
+		dry := r.try(workflowapi.Rerun, "a", api.WorkflowAction{DryRun: true})
 		kittest.WantText(t, r.text(dry, nil), `"changed":true`, "sent again with new IDs: approved")
 		r.await("a", "failed")
 		if attempt == 1 {
 			r.deployFlow(strings.Replace(order, `"shop.ship", o`, `"shop.ship", "corrected"`, 1))
 		}
-		r.act(workflowswire.Rerun, "a", none)
-		r.conflict(workflowswire.Rerun, "a", none, "does not apply")
-		r.conflict(workflowswire.Close, "a", none, "has already used rerun")
+		r.act(workflowapi.Rerun, "a", none)
+		r.conflict(workflowapi.Rerun, "a", none, "does not apply")
+		r.conflict(workflowapi.Close, "a", none, "has already used rerun")
 	}
 	r.start("a")
 	kittest.WantText(t, approval("0"), `"duplicate":true`)
@@ -63,7 +63,7 @@ func TestRerunRepeatsTheStepsWithNewMessageIDs(t *testing.T) {
 	if n := strings.Count(r.text(run.Events, nil), `"kind":"fail"`); n != 2 || run.Error != nil {
 		t.Errorf("got %d failures in the history and the error %v, want 2 and none", n, run.Error)
 	}
-	r.conflict(workflowswire.Rerun, "a", none, "whose state is done")
+	r.conflict(workflowapi.Rerun, "a", none, "whose state is done")
 }
 
 func TestRerunChecksTheRecordsOfOnce(t *testing.T) {
@@ -73,9 +73,9 @@ func TestRerunChecksTheRecordsOfOnce(t *testing.T) {
 export const pay = service({ name: "pay", handle: (ctx, o: any) => ctx.once("pay:" + o.no, () => ctx.conn.http("partner").post("/pay", { json: o }).json) });`)
 	r.start("a")
 	r.await("a", "failed")
-	kittest.WantText(t, r.text(r.try(workflowswire.Rerun, "a", api.WorkflowAction{DryRun: true}), nil), "still have results", "pay:a", "a second time: pay")
+	kittest.WantText(t, r.text(r.try(workflowapi.Rerun, "a", api.WorkflowAction{DryRun: true}), nil), "still have results", "pay:a", "a second time: pay")
 	r.text(r.API.ReleaseOnce(t.Context(), api.OnceDecision{Key: "pay:a", Force: true}))
-	kittest.WantNoText(t, r.text(r.try(workflowswire.Rerun, "a", api.WorkflowAction{DryRun: true}), nil), "ctx.once")
+	kittest.WantNoText(t, r.text(r.try(workflowapi.Rerun, "a", api.WorkflowAction{DryRun: true}), nil), "ctx.once")
 
 	r.on("pay", disconnect)
 	r.start("b")
@@ -83,9 +83,9 @@ export const pay = service({ name: "pay", handle: (ctx, o: any) => ctx.once("pay
 	r.act(api.RunSettle, "b", api.WorkflowAction{Fail: "given up"})
 	r.await("b", "failed")
 	testkit.Eventually(t, "the unknown outcome prevents a rerun", func() bool {
-		return strings.Contains(r.try(workflowswire.Rerun, "b", api.WorkflowAction{DryRun: true}).Detail, "pay:b")
+		return strings.Contains(r.try(workflowapi.Rerun, "b", api.WorkflowAction{DryRun: true}).Detail, "pay:b")
 	})
-	r.conflict(workflowswire.Rerun, "b", none, "settle or release it first")
+	r.conflict(workflowapi.Rerun, "b", none, "settle or release it first")
 	r.wantCalls("pay pay")
 }
 
@@ -101,29 +101,29 @@ func TestCloseUndoesNothing(t *testing.T) {
 	r.start("running")
 	r.approve("running")
 	<-running
-	r.act(workflowswire.Close, "running", none)
-	r.conflict(workflowswire.Close, "running", none, "does not apply")
+	r.act(workflowapi.Close, "running", none)
+	r.conflict(workflowapi.Close, "running", none, "does not apply")
 	close(finish)
 	kittest.WantText(t, r.text(r.await("running", "closed"), nil), `"paid"`)
-	r.conflict(workflowswire.Rerun, "running", none, "not undone")
+	r.conflict(workflowapi.Rerun, "running", none, "not undone")
 	r.wantCalls("reserve charge")
 
 	r.start("unknown")
 	r.approve("unknown")
 	r.await("unknown", api.ParkedUnknown)
-	kittest.WantText(t, r.text(r.try(workflowswire.Close, "unknown", none), nil), `"changed":true`, "may have happened")
-	r.conflict(workflowswire.Rerun, "unknown", none, "may have happened")
+	kittest.WantText(t, r.text(r.try(workflowapi.Close, "unknown", none), nil), `"changed":true`, "may have happened")
+	r.conflict(workflowapi.Rerun, "unknown", none, "may have happened")
 	r.wantCalls("reserve charge")
 
 	r.on("reserve", status(402))
 	r.start("failed")
 	r.await("failed", "failed")
-	r.act(workflowswire.Close, "failed", none)
+	r.act(workflowapi.Close, "failed", none)
 	if run := r.await("failed", "closed"); run.State != "failed" {
 		t.Errorf("got the state %s, want failed", run.State)
 	}
-	r.conflict(workflowswire.Close, "failed", none, "failed and closed")
-	r.act(workflowswire.Rerun, "failed", none)
+	r.conflict(workflowapi.Close, "failed", none, "failed and closed")
+	r.act(workflowapi.Rerun, "failed", none)
 	r.await("failed", "waiting")
 }
 
@@ -141,8 +141,8 @@ func TestMigrateAdoptsOptions(t *testing.T) {
 		r.await(id, "waiting")
 	}
 	month := api.WorkflowAction{Until: time.Now().Add(30 * 24 * time.Hour)}
-	r.act(workflowswire.Extend, "extended", month)
-	r.conflict(workflowswire.Extend, "extended", month, "choose a later time")
+	r.act(workflowapi.Extend, "extended", month)
+	r.conflict(workflowapi.Extend, "extended", month, "choose a later time")
 	r.deployFlow(strings.Replace(order, `lost: "again", `, "", 1))
 	kittest.WantText(t, r.try(api.RunMigrate, "a", api.WorkflowAction{DryRun: true}).Detail, "lost=park", "the deadline")
 	due("a", time.Hour)
@@ -235,7 +235,7 @@ func TestMigrateMovesParentsAndChildren(t *testing.T) {
 		return children[0].Run, children[1].Run
 	}
 	moved, other := moveTree("a")
-	act(workflowswire.Extend, "item2", moved, api.WorkflowAction{Until: time.Now().Add(48 * time.Hour)})
+	act(workflowapi.Extend, "item2", moved, api.WorkflowAction{Until: time.Now().Add(48 * time.Hour)})
 	if run := await("item2", moved, "waiting"); run.Reason != "approval" || run.Ask != "Go?" {
 		t.Errorf("got the reason %q and the question %q, want the approval to remain", run.Reason, run.Ask)
 	}

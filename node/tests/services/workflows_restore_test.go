@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	workflowwire "signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -29,7 +29,7 @@ func TestRestoredRunAsksAboutItsChild(t *testing.T) {
 	r.text(nil, errors.Join(err, db.Close()))
 
 	withoutConfirm := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "flow", ID: "parent"}}}
-	r.text(client.Call(ctx, r.API, workflowwire.ResumeWorkflowRuns, wire.Body[api.WorkflowAction]{Body: withoutConfirm}))
+	r.text(client.Call(ctx, r.API, workflowapi.ResumeWorkflowRuns, wire.Body[api.WorkflowAction]{Body: withoutConfirm}))
 	r.approve("parent")
 	kittest.WantText(t, r.text(r.await("parent", api.ParkedUnknown), nil), "workflow.restored")
 	kittest.WantNoText(t, r.text(r.API.WorkflowRuns(ctx, api.WorkflowQuery{})), `"id":"child"`)

@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -110,7 +110,7 @@ func TestStoredPasswordsAreWithheld(t *testing.T) {
 	_, err := s.API.Plan(ctx, client.PlanRequest{Packages: edited})
 	kittest.WantText(t, fmt.Sprint(err), "first run signalbox set userconfig project.shop")
 	promotion := api.MergeRequest{Packages: edited, Untracked: true, Answers: api.MergeAnswers{Take: []string{"package/project"}}}
-	merge := kittest.JSON(t, kittest.Must(client.Call(ctx, s.API, promotions.PlanMerge, wire.Body[api.MergeRequest]{Body: promotion}))(t))
+	merge := kittest.JSON(t, kittest.Must(client.Call(ctx, s.API, promotionapi.PlanMerge, wire.Body[api.MergeRequest]{Body: promotion}))(t))
 	kittest.WantText(t, merge, "first run signalbox set userconfig project.shop", "# edited")
 	lacks(t, merge, "planted")
 	kittest.Must(s.API.Deploy(ctx, client.DeployRequest{Packages: edited}))(t)

@@ -3,7 +3,7 @@ import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { act } from 'react'
 import { createRoot } from 'react-dom/client'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import type { Cluster, Rehearsal, RehearsalsRequest } from '../../api/types'
+import type { Cluster, Rehearsal, RehearsalRequest } from '../../api/types'
 import { eventually } from '../../testkit'
 import { RehearsalBox } from './RehearsalBox'
 import { useRehearsal } from './useRehearsal'
@@ -14,7 +14,7 @@ const north = { id: 'north', name: 'North', state: 'up', signed_in_as: 'ann', ro
 const proposal = { packages: [{ name: 'orders', files: {} }] }
 const base: Rehearsal = { id: 'r1', state: 'finished', started_by: 'ann', started: '', revision: 4, total: 0, equal: 0, different: 0, rejected: 0, not_rehearsed: 0, up_to_first_write: 0 }
 
-function Screen({ cluster, request }: { cluster: Cluster; request: RehearsalsRequest }) {
+function Screen({ cluster, request }: { cluster: Cluster; request: RehearsalRequest }) {
   return <RehearsalBox cluster={cluster} of={useRehearsal(cluster, request)} />
 }
 
@@ -31,7 +31,7 @@ async function show(response: Partial<Rehearsal> | number, cluster = north) {
   const element = document.createElement('div')
   const root = createRoot(element)
   const queries = new QueryClient()
-  const render = (on: Cluster | undefined, request: RehearsalsRequest = proposal) =>
+  const render = (on: Cluster | undefined, request: RehearsalRequest = proposal) =>
     act(async () => root.render(<MantineProvider><QueryClientProvider client={queries}>{on && <Screen cluster={on} request={request} />}</QueryClientProvider></MantineProvider>))
   const count = (path: string) => writes.filter((one) => one.path === path).length
   onTestFinished(async () => {

@@ -1,7 +1,7 @@
 // Starts a rehearsal and follows it to its end.
 import { problemOf } from '../../api/http'
 import * as api from '../../api/operations'
-import type { Rehearsal, RehearsalsRequest } from '../../api/types'
+import type { Rehearsal, RehearsalRequest } from '../../api/types'
 import { t } from '../../text'
 
 const firstPollMs = 200
@@ -28,7 +28,7 @@ const sleep = (ms: number, signal: AbortSignal): Promise<void> => new Promise((r
 })
 
 /** The request is never aborted, because only its response has the ID that cancels the rehearsal. */
-async function start(cluster: string, body: RehearsalsRequest): Promise<Rehearsal> {
+async function start(cluster: string, body: RehearsalRequest): Promise<Rehearsal> {
   try {
     return await api.startRehearsal(cluster, { body })
   } catch (error) {
@@ -39,7 +39,7 @@ async function start(cluster: string, body: RehearsalsRequest): Promise<Rehearsa
 }
 
 /** Returns the result. If it rejects, such as when the signal aborts, it cancels the rehearsal on the cluster. */
-export async function rehearse(cluster: string, request: RehearsalsRequest, signal: AbortSignal, onProgress: (now: Rehearsal) => Promise<void> | void): Promise<Rehearsal> {
+export async function rehearse(cluster: string, request: RehearsalRequest, signal: AbortSignal, onProgress: (now: Rehearsal) => Promise<void> | void): Promise<Rehearsal> {
   signal.throwIfAborted()
   let now = await start(cluster, request)
   const { id } = now

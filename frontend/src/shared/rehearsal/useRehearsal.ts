@@ -1,7 +1,7 @@
 // Rehearses a proposal while a screen shows it. Results contain message content, so they stay out of the query cache.
 import { useEffect, useMemo, useState } from 'react'
 import { sees } from '../../api/role'
-import type { Cluster, Rehearsal, RehearsalsRequest } from '../../api/types'
+import type { Cluster, Rehearsal, RehearsalRequest } from '../../api/types'
 import { rehearse, Unsupported } from './run'
 
 export interface Rehearsing {
@@ -26,7 +26,7 @@ interface Outcome {
  * Starts whenever `proposal` is another object, so the caller must memoize it. Because the user has not asked for that,
  * nothing is sent to partners until the user allows reads.
  */
-export function useRehearsal(cluster: Cluster, proposal: RehearsalsRequest | undefined): Rehearsing {
+export function useRehearsal(cluster: Cluster, proposal: RehearsalRequest | undefined): Rehearsing {
   const { id } = cluster
   const allowed = sees(cluster, 'developer')
   const [withoutReads, setWithoutReads] = useState(true)

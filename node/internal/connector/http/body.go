@@ -11,7 +11,7 @@ import (
 	"path"
 	"strings"
 
-	"signalbox.internal/node/internal/connector/progress"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/service"
 )
 

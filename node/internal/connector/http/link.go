@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/progress"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/internal/platform/httpproxy"
 	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/node/internal/platform/tlsclient"

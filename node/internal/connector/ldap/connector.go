@@ -15,8 +15,8 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/internal/connector/pool"
-	"signalbox.internal/node/internal/connector/progress"
 	"signalbox.internal/odb"
 )
 

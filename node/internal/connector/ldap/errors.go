@@ -10,7 +10,7 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/progress"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/service"
 )
 

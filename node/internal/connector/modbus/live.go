@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 )
 
 // LiveValue is the current content of a register.

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/odb"
 )
 

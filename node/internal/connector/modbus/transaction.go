@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 )
 
 // transaction is one request on its way to a unit.

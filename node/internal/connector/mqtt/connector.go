@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/progress"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/odb"
 )
 

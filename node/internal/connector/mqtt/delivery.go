@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 )
 
 // The largest oversized payloads that a dead letter retains. Above maxSmall it needs QoS 1, because

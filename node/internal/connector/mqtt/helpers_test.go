@@ -20,9 +20,9 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/connector/mqtt"
-	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/odb"
 )

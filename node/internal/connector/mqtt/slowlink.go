@@ -7,7 +7,7 @@ import (
 
 	"github.com/eclipse/paho.golang/paho/log"
 
-	"signalbox.internal/node/internal/connector/progress"
+	"signalbox.internal/node/internal/connector/common/progress"
 )
 
 const (

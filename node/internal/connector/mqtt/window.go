@@ -3,7 +3,7 @@ package mqtt
 import (
 	"time"
 
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/platform/instant"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/gopcua/opcua/ua"
 
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 )
 
 // fakeServer is a connection that responds to each request, which must fit one chunk.

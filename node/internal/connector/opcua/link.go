@@ -9,8 +9,8 @@ import (
 	"github.com/gopcua/opcua/ua"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/internal/connector/pool"
-	"signalbox.internal/node/internal/connector/progress"
 	"signalbox.internal/odb"
 )
 

@@ -17,8 +17,8 @@ import (
 	"github.com/gopcua/opcua/uapolicy"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/internal/connector/pool"
-	"signalbox.internal/node/internal/connector/progress"
 )
 
 // The steps of a connection test between TCP and login.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gopcua/opcua/ua"
 
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 )
 
 // removeMarkers replaces the no-value markers in a reading with null. An array retains its other elements.

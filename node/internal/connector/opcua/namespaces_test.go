@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/odb"
 )
 

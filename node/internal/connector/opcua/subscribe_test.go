@@ -11,7 +11,7 @@ import (
 	"github.com/gopcua/opcua/ua"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/odb"
 )
 

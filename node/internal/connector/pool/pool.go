@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/progress"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/service"
 )
 

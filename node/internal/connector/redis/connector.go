@@ -14,8 +14,8 @@ import (
 	redigo "github.com/gomodule/redigo/redis"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/internal/connector/pool"
-	"signalbox.internal/node/internal/connector/progress"
 	"signalbox.internal/odb"
 )
 

@@ -14,7 +14,7 @@ import (
 	redigo "github.com/gomodule/redigo/redis"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/progress"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 )

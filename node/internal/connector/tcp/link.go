@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/internal/connector/pool"
-	"signalbox.internal/node/internal/connector/progress"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )

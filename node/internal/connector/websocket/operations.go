@@ -16,7 +16,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/broker"
-	"signalbox.internal/node/internal/connector/progress"
+	"signalbox.internal/node/internal/connector/common/progress"
 	"signalbox.internal/node/service"
 )
 

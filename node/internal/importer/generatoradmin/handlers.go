@@ -3,7 +3,7 @@ package generatoradmin
 
 import (
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/generators"
+	"signalbox.internal/node/wire/generatorapi"
 )
 
 // Handlers needs only what a call provides.
@@ -12,7 +12,7 @@ type Handlers struct{}
 // Routes returns the operations with their handlers.
 func (Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(generators.DescribeWSDL, describeWSDL),
-		endpoint.Handle(generators.GenerateClient, generateClient),
+		endpoint.Handle(generatorapi.DescribeWSDL, describeWSDL),
+		endpoint.Handle(generatorapi.GenerateClient, generateClient),
 	}
 }

@@ -18,13 +18,13 @@ import (
 	"signalbox.internal/node/internal/integration/propose"
 	payloadrecords "signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/internal/payload/xlsx"
-	"signalbox.internal/node/internal/runtime/trial"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/internal/runtime/rehearse"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // Analyze proposes the source's settings and fields for a sample, and compares the fields with the model's.
-func (e Editor) Analyze(ctx context.Context, in integrations.AnalyzeRequest) (integrations.Analysis, error) {
-	out := integrations.Analysis{Model: in.Model, Questions: []model.Problem{}, Lists: []string{}, Added: []string{}, Removed: []string{}}
+func (e Editor) Analyze(ctx context.Context, in integrationapi.AnalyzeRequest) (integrationapi.Analysis, error) {
+	out := integrationapi.Analysis{Model: in.Model, Questions: []model.Problem{}, Lists: []string{}, Added: []string{}, Removed: []string{}}
 	for _, from := range slices.Sorted(maps.Keys(in.Rename)) {
 		if err := rename(&out.Model, from, in.Rename[from]); err != nil {
 			return out, invalid("rename: %v", err)
@@ -51,7 +51,7 @@ func rename(m *model.Model, from, to string) error {
 	return propose.Rename(m, from, to)
 }
 
-func (e Editor) analyze(ctx context.Context, in integrations.AnalyzeRequest, out *integrations.Analysis) error {
+func (e Editor) analyze(ctx context.Context, in integrationapi.AnalyzeRequest, out *integrationapi.Analysis) error {
 	source, s := &out.Model.Source, withExampleReadings(&out.Model.Source, in.Sample)
 	if err := checkSample(*source, s); err != nil {
 		return err
@@ -99,7 +99,7 @@ func (e Editor) analyze(ctx context.Context, in integrations.AnalyzeRequest, out
 }
 
 // detect lists the sheets and lists of a sample. For a new one, it also proposes how it is read.
-func (e Editor) detect(ctx context.Context, isNew bool, s integrations.Sample, out *integrations.Analysis) {
+func (e Editor) detect(ctx context.Context, isNew bool, s integrationapi.Sample, out *integrationapi.Analysis) {
 	source, content := &out.Model.Source, s.Content
 	if isNew || source.Format == "" {
 		detectFormat(source, s)
@@ -115,7 +115,7 @@ func (e Editor) detect(ctx context.Context, isNew bool, s integrations.Sample, o
 	if choose {
 		detectDownload(source, fetched)
 	}
-	if out.Sheets = sheetsOf(content); choose && len(content) != trial.MaxSample && !slices.Contains(out.Sheets, source.Sheet) {
+	if out.Sheets = sheetsOf(content); choose && len(content) != rehearse.MaxSample && !slices.Contains(out.Sheets, source.Sheet) {
 		source.Sheet = proposeSheet(content)
 	}
 	if choose && !source.NoHeader {
@@ -134,7 +134,7 @@ func (e Editor) detect(ctx context.Context, isNew bool, s integrations.Sample, o
 }
 
 // addUnrepaired adds to a comparison the fields that an earlier sample removed, but that are still in use.
-func addUnrepaired(out *integrations.Analysis) {
+func addUnrepaired(out *integrationapi.Analysis) {
 	var unknown []model.SourceField
 	for _, p := range generate.Validate(out.Model) {
 		path := strings.TrimPrefix(p.Args["path"], rowsPrefix)
@@ -160,7 +160,7 @@ var (
 )
 
 // detectFormat sets what the name and the bytes of a sample suggest. It retains formats that cannot be recognized.
-func detectFormat(source *model.Source, s integrations.Sample) {
+func detectFormat(source *model.Source, s integrationapi.Sample) {
 	wholeMail := source.Channel["transport"] == "imap" && (isMail(s) || source.Attachments == "")
 	repair := s.Message != "" && len(source.Fields) > 0 // the input may be an error page
 	if len(s.Content) == 0 || source.Channel == nil || wholeMail || repair {
@@ -209,7 +209,7 @@ func hasDocuments(source model.Source) bool {
 }
 
 // findLists returns the lists of the whole document, and optionally chooses the one with the records.
-func (e Editor) findLists(ctx context.Context, m *model.Model, s integrations.Sample, choose bool) []string {
+func (e Editor) findLists(ctx context.Context, m *model.Model, s integrationapi.Sample, choose bool) []string {
 	whole := clone(*m).Source
 	whole.Records, whole.Fields = "", nil
 	if whole.Request != nil {
@@ -250,7 +250,7 @@ func isLinkList(fields []model.SourceField, name string) bool {
 	return strings.HasSuffix(strings.TrimSuffix(name, "s"), "link") && slices.ContainsFunc(fields, isRelation)
 }
 
-func (e Editor) fieldsOf(ctx context.Context, source model.Source, s integrations.Sample) (records []json.RawMessage, found propose.Sample, err error) {
+func (e Editor) fieldsOf(ctx context.Context, source model.Source, s integrationapi.Sample) (records []json.RawMessage, found propose.Sample, err error) {
 	if records, err = e.read(ctx, source, s); err == nil {
 		found, err = propose.Analyze(records, source)
 	}
@@ -261,7 +261,7 @@ func (e Editor) fieldsOf(ctx context.Context, source model.Source, s integration
 }
 
 // read returns the first records of a sample, whatever their fields are. There is at least one.
-func (e Editor) read(ctx context.Context, source model.Source, s integrations.Sample) ([]json.RawMessage, error) {
+func (e Editor) read(ctx context.Context, source model.Source, s integrationapi.Sample) ([]json.RawMessage, error) {
 	source.Fields, source.OnEmpty = nil, ""
 	data, err := e.run(ctx, model.Model{Version: model.Version, Source: source}, s)
 	switch {

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,13 +25,13 @@ type Change struct {
 	Queues    []QueueChange
 
 	name, base string
-	trigger    integrations.NewDefinition
-	created    []integrations.NewDefinition
-	queues     []integrations.NewDefinition
+	trigger    integrationapi.NewDefinition
+	created    []integrationapi.NewDefinition
+	queues     []integrationapi.NewDefinition
 }
 
 // Change returns the package and the definitions of a valid model.
-func (s Stored) Change(in integrations.SaveRequest, warnings []model.Problem) (Change, error) {
+func (s Stored) Change(in integrationapi.SaveRequest, warnings []model.Problem) (Change, error) {
 	c := Change{Edited: s.edited(), name: s.Name, base: in.Base, created: usedDefinitions(in.Model, in.Definitions)}
 	var faults odb.Faults
 	for _, def := range c.created {
@@ -54,13 +54,13 @@ func (s Stored) Change(in integrations.SaveRequest, warnings []model.Problem) (C
 	}
 	c.Service, c.Files = generated.Service, s.filesWith(generated.Files)
 	own := generated.Definitions[0]
-	c.trigger = integrations.NewDefinition{Kind: own.Kind, Name: own.Name, Spec: own.Spec}
+	c.trigger = integrationapi.NewDefinition{Kind: own.Kind, Name: own.Name, Spec: own.Spec}
 	if own.Kind == s.Trigger.Kind {
 		c.trigger.Name = s.Trigger.Name
 		retainPayload(c.trigger.Spec, s.Trigger)
 	}
 	s.addQueues(&c, in.Model.Targets, generated.Queues)
-	for _, def := range slices.Concat([]integrations.NewDefinition{c.trigger}, c.queues, c.created) {
+	for _, def := range slices.Concat([]integrationapi.NewDefinition{c.trigger}, c.queues, c.created) {
 		c.Documents = append(c.Documents, api.Document{Name: def.Name, Text: string(toJSON(def))})
 	}
 	return c, nil
@@ -90,11 +90,11 @@ func retainPayload(spec object, current odb.Definition) {
 }
 
 // usedDefinitions returns the definitions that a model names, directly or through one of them.
-func usedDefinitions(m model.Model, all []integrations.NewDefinition) []integrations.NewDefinition {
-	used, rest := []integrations.NewDefinition{}, slices.Clone(all)
+func usedDefinitions(m model.Model, all []integrationapi.NewDefinition) []integrationapi.NewDefinition {
+	used, rest := []integrationapi.NewDefinition{}, slices.Clone(all)
 	text := toJSON([]any{m.Source, m.Steps, m.Targets})
 	for {
-		i := slices.IndexFunc(rest, func(def integrations.NewDefinition) bool { return bytes.Contains(text, toJSON(def.Name)) })
+		i := slices.IndexFunc(rest, func(def integrationapi.NewDefinition) bool { return bytes.Contains(text, toJSON(def.Name)) })
 		if i < 0 {
 			return used
 		}
@@ -104,7 +104,7 @@ func usedDefinitions(m model.Model, all []integrations.NewDefinition) []integrat
 }
 
 // recommend shortens the waits of a channel that polls a new local folder, because the defaults suit remote servers.
-func recommend(def integrations.NewDefinition, channel object) {
+func recommend(def integrationapi.NewDefinition, channel object) {
 	file, _ := channel["file"].(object)
 	if file == nil || def.Kind != "outgoing" || def.Spec["type"] != "folder" || channel["connection"] != def.Name {
 		return
@@ -124,7 +124,7 @@ func (c Change) Check(snap *odb.Snapshot) ([]odb.PlannedChange, error) {
 		return nil, err
 	}
 	old := stored.Trigger
-	for _, def := range append([]integrations.NewDefinition{c.trigger}, c.created...) {
+	for _, def := range append([]integrationapi.NewDefinition{c.trigger}, c.created...) {
 		if existing, ok := snap.Get(def.Kind, odb.CleanName(def.Name)); ok && existing.ID != old.ID {
 			return nil, conflict(c.name, "%s already exists; choose another name", existing.Key())
 		}

@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/fingerprint"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // onlyChanges makes the gallery's job that sends only what changed.
@@ -77,7 +77,7 @@ func sourcesOfKey(t model.Target) (paths []string) {
 	return paths
 }
 
-// MemoryEffect returns how an edit affects the remembered keys, as in [integrations.MemoryNotice]. It is empty if
+// MemoryEffect returns how an edit affects the remembered keys, as in [integrationapi.MemoryNotice]. It is empty if
 // they remain valid.
 func MemoryEffect(before, after model.Model) string {
 	old, now := before.ChangedStep(), after.ChangedStep()
@@ -86,11 +86,11 @@ func MemoryEffect(before, after model.Model) string {
 	case now == nil && old == nil:
 		return ""
 	case now == nil:
-		return integrations.MemoryDeleted
+		return integrationapi.MemoryDeleted
 	case old == nil, !slices.Equal(old.Key, now.Key), !slices.Equal(sorted(old.Compare), sorted(now.Compare)):
-		return integrations.MemoryRestarts
+		return integrationapi.MemoryRestarts
 	case len(fingerprint.Changed(fingerprint.Targets(before), fingerprint.Targets(after))) > 0:
-		return integrations.MemoryOutdated
+		return integrationapi.MemoryOutdated
 	}
 	return ""
 }

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const remembering = `name: stock
@@ -33,13 +33,13 @@ func TestMemoryEffect(t *testing.T) {
 		"renamed target":   {"name: b", "name: c", ""},
 		"removed target":   {"  - {name: b", "# {name: b", ""},
 		"order of compare": {"[price, qty]}", "[qty, price]}", ""},
-		"other target":     {"connection: api", "connection: shop", integrations.MemoryOutdated},
-		"mapping":          {"value: sku", "value: ean", integrations.MemoryOutdated},
-		"later filter":     {"qty]}}]", "qty]}}, {filter: {field: qty, is: empty}}]", integrations.MemoryOutdated},
-		"notation":         {"format: csv", "format: csv, decimal: comma", integrations.MemoryOutdated},
-		"key":              {"key: [sku]", "key: [ean]", integrations.MemoryRestarts},
-		"compare":          {"[price, qty]}", "[price]}", integrations.MemoryRestarts},
-		"removed step":     {"steps:", "# steps:", integrations.MemoryDeleted},
+		"other target":     {"connection: api", "connection: shop", integrationapi.MemoryOutdated},
+		"mapping":          {"value: sku", "value: ean", integrationapi.MemoryOutdated},
+		"later filter":     {"qty]}}]", "qty]}}, {filter: {field: qty, is: empty}}]", integrationapi.MemoryOutdated},
+		"notation":         {"format: csv", "format: csv, decimal: comma", integrationapi.MemoryOutdated},
+		"key":              {"key: [sku]", "key: [ean]", integrationapi.MemoryRestarts},
+		"compare":          {"[price, qty]}", "[price]}", integrationapi.MemoryRestarts},
+		"removed step":     {"steps:", "# steps:", integrationapi.MemoryDeleted},
 	} {
 		if got := MemoryEffect(rememberingWith(t), rememberingWith(t, c.old, c.now)); got != c.want {
 			t.Errorf("%s: got %q; want %q", name, got, c.want)
@@ -55,7 +55,7 @@ func TestProposedChangedKey(t *testing.T) {
 	} {
 		m := rememberingWith(t, replacements...)
 		m.Steps[0].Changed = &model.Changed{}
-		out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Model: m, Step: new(0)})
+		out, err := Editor{}.Describe(t.Context(), integrationapi.DescribeRequest{Model: m, Step: new(0)})
 		if got := fmt.Sprint(out.Model.Steps[0].Changed.Key); err != nil || got != want {
 			t.Errorf("got %s, %v; want %s", got, err, want)
 		}

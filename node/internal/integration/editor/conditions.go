@@ -6,15 +6,15 @@ import (
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // conditionsOf proposes the settings of a condition on each field that is text. data is nil without a sample.
-func conditionsOf(stages []model.Stage, data *integrations.PreviewData, format string) map[string]model.Condition {
+func conditionsOf(stages []model.Stage, data *integrationapi.PreviewData, format string) map[string]model.Condition {
 	found := map[string]model.Condition{}
 	if data != nil {
 		// An earlier stage has more records, so it overrides the later ones.
-		for _, stage := range slices.Backward(append([]integrations.PreviewStage{data.Source}, data.Steps...)) {
+		for _, stage := range slices.Backward(append([]integrationapi.PreviewStage{data.Source}, data.Steps...)) {
 			maps.Copy(found, propose.Conditions(stage.Records, format))
 		}
 	}

@@ -7,13 +7,13 @@ import (
 
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestProposedConditions(t *testing.T) {
 	m := parseModel(t, "{source: {channel: {transport: imap}, fields: [stock, due, name, owner, blank, {path: price, type: decimal}, 'lines[].no']}, steps: [{group: {by: name}}]}")
 	record := json.RawMessage(`{"stock": "100", "due": "2027-03-01", "name": "Lamp", "owner": "Ada@example.com", "blank": "", "price": 1, "lines": [{"no": "9"}]}`)
-	got := conditionsOf(generate.Stages(m), &integrations.PreviewData{Source: integrations.PreviewStage{Records: []json.RawMessage{record}}}, "json")
+	got := conditionsOf(generate.Stages(m), &integrationapi.PreviewData{Source: integrationapi.PreviewStage{Records: []json.RawMessage{record}}}, "json")
 	for path, want := range map[string]string{
 		"stock": "decimal false", "due": "date false", "name": "text false", "owner": "text true", "blank": "decimal false", "price": " false",
 		"lines[].no": "decimal false", "$rows[].owner": "text true", "$meta.sender": "text false", "$meta.subject": "text false",
@@ -27,7 +27,7 @@ func TestProposedConditions(t *testing.T) {
 func TestSenderOfSample(t *testing.T) {
 	m := parseModel(t, "source: {channel: {transport: imap}, attachments: '*.csv', format: csv}")
 	whole := []byte("From: Bob <bob@example.org>\r\nSubject: Prices\r\n\r\nHello")
-	for want, s := range map[string]integrations.Sample{
+	for want, s := range map[string]integrationapi.Sample{
 		"sender@example.com Example": {Name: "a.csv", Content: []byte("a,b")},
 		"bob@example.org Prices":     {Name: "a.eml", Content: whole},
 		"ada@example.org Prices":     {Name: "a.eml", Content: whole, Meta: object{"sender": "ada@example.org"}},
@@ -43,7 +43,7 @@ func TestSenderOfSample(t *testing.T) {
 func TestProposedTableOfMail(t *testing.T) {
 	m := parseModel(t, `{source: {format: csv, fields: [owner, {path: due, type: date}]}, steps: [{group: {by: owner, totals: {name: n, op: count}}},
   {name: text, compute: {op: join, each: 'l[]'}}], targets: [{mail: {table: {per: record, footer: '{owner}'}}}]}`)
-	out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Target: new(0), Model: m})
+	out, err := Editor{}.Describe(t.Context(), integrationapi.DescribeRequest{Target: new(0), Model: m})
 	if got, want := mappingOf(out.Model.Targets[0]), "$rows[] due=$rows[].due:text"; err != nil || got != want {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}

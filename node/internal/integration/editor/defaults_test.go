@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func parseModel(t *testing.T, text string) model.Model {
@@ -41,7 +41,7 @@ func TestGroupedTargets(t *testing.T) {
 		{"sql: {driver: sqlite, create: true, mode: replace, key: [a]}", "$rows[] a=a:text b=$rows[].b:date"},
 	} {
 		m := parseModel(t, "{source: {format: csv, fields: [a, {path: b, type: date}]}, steps: [{group: {by: [a]}}], targets: [{"+c[0]+"}]}")
-		out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Target: new(0), Model: m})
+		out, err := Editor{}.Describe(t.Context(), integrationapi.DescribeRequest{Target: new(0), Model: m})
 		if got := mappingOf(out.Model.Targets[0]); err != nil || got != c[1] {
 			t.Errorf("%s: got %q, %v %s", c[0], got, err, out.Error)
 		}
@@ -50,7 +50,7 @@ func TestGroupedTargets(t *testing.T) {
 
 func TestOptionalFieldGetsNoPreset(t *testing.T) {
 	m := parseModel(t, "{source: {fields: [a, b, {path: c, optional: true}]}, targets: [{sql: {driver: sqlite, create: true, mode: upsert, key: [a]}}]}")
-	out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Target: new(0), Model: m})
+	out, err := Editor{}.Describe(t.Context(), integrationapi.DescribeRequest{Target: new(0), Model: m})
 	if err != nil || slices.ContainsFunc(out.Model.Targets[0].Fields, func(f model.Field) bool { return f.Retain }) {
 		t.Errorf("got %+v, %v", out, err)
 	}
@@ -59,7 +59,7 @@ func TestOptionalFieldGetsNoPreset(t *testing.T) {
 func TestCopyOfDatabaseIsExact(t *testing.T) {
 	for source, want := range map[string]bool{"query: {connection: db, sql: SELECT 1}": true, "channel: {transport: sql}": true, "format: csv": false} {
 		m := parseModel(t, "{source: {"+source+", fields: [a, {path: b, type: date}]}, targets: [{sql: {driver: sqlite, create: true, mode: insert}}]}")
-		out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Target: new(0), Model: m})
+		out, err := Editor{}.Describe(t.Context(), integrationapi.DescribeRequest{Target: new(0), Model: m})
 		if fields := out.Model.Targets[0].Fields; err != nil || len(fields) != 2 || fields[0].Exact != want || fields[1].Exact {
 			t.Errorf("%s: got %+v, %v; want exact to be %t for the text, and false for the date", source, fields, err, want)
 		}
@@ -78,7 +78,7 @@ func TestRepairRenamedListWithOneElement(t *testing.T) {
 	if err := rename(&m, "i.line[].qty", difference.Renamed["i.line[].qty"]); err != nil {
 		t.Fatal(err)
 	}
-	reopened := integrations.Analysis{Model: m, Renamed: map[string]string{}}
+	reopened := integrationapi.Analysis{Model: m, Renamed: map[string]string{}}
 	if addUnrepaired(&reopened); !slices.Equal(reopened.Removed, []string{"i.pos[].sku"}) || !slices.Contains(reopened.Added, "i.pos[].code") {
 		t.Errorf("after a partial repair: removed %v, added %v", reopened.Removed, reopened.Added)
 	}

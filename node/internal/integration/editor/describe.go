@@ -9,19 +9,19 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // describer holds the state of one [Editor.Describe].
 type describer struct {
 	Editor
-	in  integrations.DescribeRequest
-	out integrations.Description
+	in  integrationapi.DescribeRequest
+	out integrationapi.Description
 }
 
 // Describe sets the fields of a target or a lookup, or the key of the step changed.
-func (e Editor) Describe(ctx context.Context, in integrations.DescribeRequest) (integrations.Description, error) {
-	d := &describer{Editor: e, in: in, out: integrations.Description{Model: in.Model}}
+func (e Editor) Describe(ctx context.Context, in integrationapi.DescribeRequest) (integrationapi.Description, error) {
+	d := &describer{Editor: e, in: in, out: integrationapi.Description{Model: in.Model}}
 	within := func(i *int, n int) bool { return i != nil && *i >= 0 && *i < n }
 	switch m := &d.out.Model; {
 	case in.Step == nil && within(in.Target, len(m.Targets)):

@@ -9,14 +9,14 @@ import (
 	"fmt"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
 // Trials runs undeployed code; *trial.Runner implements it.
 type Trials interface {
-	PreviewIntegration(ctx context.Context, p trial.IntegrationPreview) (trial.SampleResult, error)
+	PreviewIntegration(ctx context.Context, p rehearse.IntegrationPreview) (rehearse.SampleResult, error)
 	Query(ctx context.Context, connection, sql string, params map[string]any, rows any) error
 	Read(ctx context.Context, connection, sql string, params map[string]any, rows any) error
 }

@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 type object = map[string]any
@@ -15,18 +15,18 @@ type object = map[string]any
 type part func(m *model.Model)
 
 // Gallery returns the starting points of an integration with a name, in a time zone. Those that listen get address.
-func Gallery(name, zone, address string) integrations.Gallery {
-	start := func(id string, parts ...part) integrations.Starter {
+func Gallery(name, zone, address string) integrationapi.Gallery {
+	start := func(id string, parts ...part) integrationapi.Starter {
 		m := model.Model{Version: model.Version, Name: name, Source: model.Source{Zone: zone}, Targets: []model.Target{}}
 		for _, add := range parts {
 			add(&m)
 		}
-		return integrations.Starter{ID: id, Model: m, Definitions: usedDefinitions(m, startingDefinitions(name))}
+		return integrationapi.Starter{ID: id, Model: m, Definitions: usedDefinitions(m, startingDefinitions(name))}
 	}
 	csv, fromHL7 := fromFiles("csv", "*.csv"), fromMLLP(address)
-	return integrations.Gallery{
+	return integrationapi.Gallery{
 		Ops: generate.Ops(),
-		Items: []integrations.Starter{
+		Items: []integrationapi.Starter{
 			start("blank", csv),
 			start("file-to-table", csv, toTable),
 			start("webhook-to-api", fromWebhook, toAPI),
@@ -52,20 +52,20 @@ func Gallery(name, zone, address string) integrations.Gallery {
 			start("readings-to-table", fromBroker("mqtt"), withDeviceAndTime, toTable),
 			start("group", csv, step(model.Step{Group: &model.Group{By: []string{}}}), toFile(model.Output{Name: "{$meta.stem}-{$meta.line}.json", Format: "json", Per: "record"})),
 		},
-		Sources: []integrations.Starter{
+		Sources: []integrationapi.Starter{
 			start("file", csv), start("http", fromWebhook), start("query", fromQuery), start("request", fromRequest), start("schedule", fromSchedule),
 			start("topic", fromTopic), start("amqp", fromBroker("amqp")), start("kafka", fromBroker("kafka")), start("mqtt", fromBroker("mqtt")),
 			start("mail", fromMail), start("hl7", fromHL7),
 		},
-		Targets: []integrations.Starter{
+		Targets: []integrationapi.Starter{
 			start("sql", toTable), start("http", toAPI), start("soap", toSOAP), start("file", toCSV), start("mail", toMail), start("publish", toTopic),
 			start("hl7", toHL7),
 		},
 	}
 }
 
-func startingDefinitions(name string) []integrations.NewDefinition {
-	return []integrations.NewDefinition{
+func startingDefinitions(name string) []integrationapi.NewDefinition {
+	return []integrationapi.NewDefinition{
 		{Kind: "security", Name: name + ".key", Spec: object{"type": "apikey", "username": name}},
 		{Kind: "outgoing", Name: name + ".inbox", Spec: object{"type": "folder", "folder": object{"root": name + "-in"}}},
 		{Kind: "outgoing", Name: name + ".outbox", Spec: object{"type": "folder", "folder": object{"root": name + "-out"}}},

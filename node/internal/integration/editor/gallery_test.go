@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // A setting that only makes a new integration safe belongs into the default, which also applies to a handwritten one.
@@ -22,7 +22,7 @@ func TestGalleryHasNoSafetyPresets(t *testing.T) {
 
 func TestNewGroupIsIncomplete(t *testing.T) {
 	items := Gallery("new", "UTC", "127.0.0.1:2575").Items
-	m := clone(items[slices.IndexFunc(items, func(s integrations.Starter) bool { return s.ID == "list-to-mail" })].Model)
+	m := clone(items[slices.IndexFunc(items, func(s integrationapi.Starter) bool { return s.ID == "list-to-mail" })].Model)
 	for _, c := range []struct {
 		by   []string
 		want bool

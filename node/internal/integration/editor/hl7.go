@@ -8,12 +8,12 @@ import (
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // newReceiver returns the connection of a new HL7 target.
-func newReceiver(name string) integrations.NewDefinition {
-	return integrations.NewDefinition{Kind: "outgoing", Name: name + ".receiver", Spec: object{
+func newReceiver(name string) integrationapi.NewDefinition {
+	return integrationapi.NewDefinition{Kind: "outgoing", Name: name + ".receiver", Spec: object{
 		"type": "tcp", "port": hl7Port, "tls": object{"mode": "none"},
 	}}
 }
@@ -23,8 +23,8 @@ func toHL7(m *model.Model) {
 }
 
 // flattenHL7 shows the messages of a preview with the names of their fields, such as PID-3.1.
-func flattenHL7(data *integrations.PreviewData) {
-	for _, stage := range append([]integrations.PreviewStage{data.Source}, data.Steps...) {
+func flattenHL7(data *integrationapi.PreviewData) {
+	for _, stage := range append([]integrationapi.PreviewStage{data.Source}, data.Steps...) {
 		for i, record := range stage.Records {
 			stage.Records[i] = flatMessage(record)
 		}

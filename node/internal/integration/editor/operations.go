@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/internal/importer/openapi"
 	"signalbox.internal/node/internal/importer/soapclient"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const moreFields = "the operation has more than 300 fields; the most deeply nested optional ones are not listed"
@@ -38,7 +38,7 @@ func (d *describer) operationFields(t *model.Target) (fields []model.Field, err 
 		return !slices.Contains([]string{"POST", "PUT", "PATCH", "DELETE"}, op.Method) || !jsonOrNoBody.MatchString(op.MediaType)
 	})
 	for _, op := range usable {
-		d.out.Operations = append(d.out.Operations, integrations.Operation{ID: op.Function, Method: op.Method, Path: op.Path, Summary: op.Summary})
+		d.out.Operations = append(d.out.Operations, integrationapi.Operation{ID: op.Function, Method: op.Method, Path: op.Path, Summary: op.Summary})
 	}
 	i := slices.IndexFunc(usable, func(op api.ClientOperation) bool { return op.Function == t.HTTP.Operation })
 	switch {
@@ -101,7 +101,7 @@ func (d *describer) soapFields(t *model.Target) (fields []model.Field, err error
 	described, err := soapclient.Describe(request)
 	for _, op := range described.Operations {
 		if op.Unsupported == "" {
-			d.out.Operations = append(d.out.Operations, integrations.Operation{ID: op.Name})
+			d.out.Operations = append(d.out.Operations, integrationapi.Operation{ID: op.Name})
 		}
 	}
 	if request.Operation = t.SOAP.Operation; err != nil || request.Operation == "" || t.Example != "" {

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/payload/verdict"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // listNames returns the names that lead to the outermost list of a request's records.
@@ -26,7 +26,7 @@ func listNames(request *model.Request) (names []string) {
 }
 
 // judgePasted returns the error with which a run would fail after a pasted response. A fetched one passes the run's code.
-func judgePasted(source model.Source, s integrations.Sample) error {
+func judgePasted(source model.Source, s integrationapi.Sample) error {
 	if source.Request == nil || generate.Downloads(source) || len(s.Content) == 0 {
 		return nil
 	}
@@ -42,7 +42,7 @@ func judgePasted(source model.Source, s integrations.Sample) error {
 }
 
 // proposePaging sets the first paging with which a run reads the whole list. A pasted response must show its paging.
-func (e Editor) proposePaging(ctx context.Context, source *model.Source, s integrations.Sample, r response) {
+func (e Editor) proposePaging(ctx context.Context, source *model.Source, s integrationapi.Sample, r response) {
 	request := source.Request
 	if len(r.Content) == 0 || generate.Downloads(*source) || request.AllowPartial {
 		return

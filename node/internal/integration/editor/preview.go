@@ -12,19 +12,19 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // previewName replaces the name of a model in a preview, because that may not be valid yet.
 const previewName = "integration-preview"
 
 // Preview validates a model, generates its code, and runs that with the sample, if there is one.
-func (e Editor) Preview(ctx context.Context, in integrations.PreviewRequest) integrations.Preview {
+func (e Editor) Preview(ctx context.Context, in integrationapi.PreviewRequest) integrationapi.Preview {
 	warnings := e.CheckTables(ctx, &in.Model)
 	generated := generate.Generate(in.Model)
-	out := integrations.Preview{Problems: append([]model.Problem{}, slices.Concat(generated.Problems, unchosenGroups(in.Model), warnings)...), Stages: generate.Stages(in.Model), Files: generated.Files}
+	out := integrationapi.Preview{Problems: append([]model.Problem{}, slices.Concat(generated.Problems, unchosenGroups(in.Model), warnings)...), Stages: generate.Stages(in.Model), Files: generated.Files}
 	sample := sampleOf(in.Model, in.Sample)
 	out.Conditions = conditionsOf(out.Stages, nil, in.Model.Source.Format)
 	if isEmpty(sample) {
@@ -39,7 +39,7 @@ func (e Editor) Preview(ctx context.Context, in integrations.PreviewRequest) int
 		flattenHL7(data)
 	}
 	out.Conditions = conditionsOf(out.Stages, data, in.Model.Source.Format)
-	for list, stages := range map[string][]integrations.PreviewStage{"steps": data.Steps, "targets": data.Targets} {
+	for list, stages := range map[string][]integrationapi.PreviewStage{"steps": data.Steps, "targets": data.Targets} {
 		for i := range stages {
 			stages[i].Incomplete = errorAt(out.Problems, fmt.Sprintf("%s.%d", list, i)) != nil
 		}
@@ -66,7 +66,7 @@ func errorAt(problems []model.Problem, at string) error {
 }
 
 // run passes a sample to the code of a model.
-func (e Editor) run(ctx context.Context, m model.Model, s integrations.Sample) (*integrations.PreviewData, error) {
+func (e Editor) run(ctx context.Context, m model.Model, s integrationapi.Sample) (*integrationapi.PreviewData, error) {
 	s = withExampleReadings(&m.Source, s)
 	if err := checkSample(m.Source, s); err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func (e Editor) run(ctx context.Context, m model.Model, s integrations.Sample) (
 	for _, path := range generate.CodeFiles { // without the model, because an invalid one is previewed too
 		code.Files[path] = []byte(generated.Files[path])
 	}
-	result, err := e.Trials.PreviewIntegration(ctx, trial.IntegrationPreview{
+	result, err := e.Trials.PreviewIntegration(ctx, rehearse.IntegrationPreview{
 		Package: code, Service: generated.Service, Records: json.RawMessage(s.Records), Meta: metaOf(m, s), OnRead: e.OnRead, ColumnTypes: e.columnTypes,
 		Input: func(blobs *service.Blobs) ([]byte, error) { return e.input(m, s, blobs) },
 	})
@@ -93,7 +93,7 @@ func (e Editor) run(ctx context.Context, m model.Model, s integrations.Sample) (
 	if result.Error != "" {
 		return nil, errors.New(result.Error)
 	}
-	var data integrations.PreviewData
+	var data integrationapi.PreviewData
 	if err := json.Unmarshal([]byte(result.Output), &data); err != nil {
 		return nil, fmt.Errorf("read the result of the preview: %w", err)
 	}

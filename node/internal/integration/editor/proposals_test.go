@@ -6,11 +6,11 @@ import (
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestFileOfGroupHasAllRows(t *testing.T) {
-	out, err := Editor{}.Describe(t.Context(), integrations.DescribeRequest{Target: new(0), Model: model.Model{
+	out, err := Editor{}.Describe(t.Context(), integrationapi.DescribeRequest{Target: new(0), Model: model.Model{
 		Source:  model.Source{Format: "csv", Fields: []model.SourceField{{Path: "a"}, {Path: "b"}}},
 		Steps:   []model.Step{{Group: &model.Group{By: []string{"a"}}}},
 		Targets: []model.Target{{File: &model.Output{Format: "csv", Per: "record"}}},

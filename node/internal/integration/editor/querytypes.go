@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -31,7 +31,7 @@ func (e Editor) applyColumnTypes(ctx context.Context, source model.Source, recor
 	source.Query, e.columnTypes = new(*source.Query), true
 	source.Query.SQL = "SELECT * FROM (" + strings.TrimRight(source.Query.SQL, "; \t\r\n") + "\n) t WHERE 1 = 0"
 	var types map[string]string
-	if rows, err := e.read(ctx, source, integrations.Sample{Fetch: true}); err != nil || json.Unmarshal(rows[0], &types) != nil {
+	if rows, err := e.read(ctx, source, integrationapi.Sample{Fetch: true}); err != nil || json.Unmarshal(rows[0], &types) != nil {
 		return
 	}
 	for i, f := range found.Fields {

@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -146,7 +146,7 @@ func (s Stored) addQueues(c *Change, targets []model.Target, channels []generate
 		if stored, ok := s.queues[targets[i].QueueID()]; ok {
 			d.Name = stored.Name
 		}
-		c.queues = append(c.queues, integrations.NewDefinition{Kind: d.Kind, Name: d.Name, Spec: d.Spec})
+		c.queues = append(c.queues, integrationapi.NewDefinition{Kind: d.Kind, Name: d.Name, Spec: d.Spec})
 	}
 	earlier := s.queuedTargets()
 	for _, id := range slices.Sorted(maps.Keys(s.queues)) {
@@ -181,7 +181,7 @@ func (c Change) checkQueues(snap *odb.Snapshot, stored Stored) (deleted []odb.Pl
 }
 
 // secondReceiver returns the connection of the second target of [toReceivers].
-func secondReceiver(name string) integrations.NewDefinition {
+func secondReceiver(name string) integrationapi.NewDefinition {
 	def := newReceiver(name)
 	def.Name += "-2"
 	return def

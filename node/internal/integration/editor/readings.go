@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func readsDevice(source model.Source) bool {
@@ -15,7 +15,7 @@ func readsDevice(source model.Source) bool {
 
 // withExampleReadings replaces the fetch of a device's readings with examples, because a preview does not access devices.
 // It also sets the list of records.
-func withExampleReadings(source *model.Source, s integrations.Sample) integrations.Sample {
+func withExampleReadings(source *model.Source, s integrationapi.Sample) integrationapi.Sample {
 	if !s.Fetch || !readsDevice(*source) {
 		return s
 	}
@@ -39,7 +39,7 @@ func withExampleReadings(source *model.Source, s integrations.Sample) integratio
 	if rules, _ := source.Channel["readings"].(object); rules["batch"] != nil && rules["batch"] != "0s" {
 		source.Records = "readings[]"
 	}
-	return integrations.Sample{Records: string(toJSON(records)), Meta: s.Meta}
+	return integrationapi.Sample{Records: string(toJSON(records)), Meta: s.Meta}
 }
 
 // exampleNumber has a fraction, because a scale can give any register one.

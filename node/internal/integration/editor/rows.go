@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -18,11 +18,11 @@ import (
 const maxCell = 500 // bytes
 
 // Rows reads the columns that a table target writes.
-func (e Editor) Rows(ctx context.Context, permission content.Permission, m model.Model, in integrations.RowsInput) (integrations.Rows, error) {
+func (e Editor) Rows(ctx context.Context, permission content.Permission, m model.Model, in integrationapi.RowsInput) (integrationapi.Rows, error) {
 	if err := permission.Require("read rows"); err != nil {
-		return integrations.Rows{}, err
+		return integrationapi.Rows{}, err
 	}
-	out := integrations.Rows{Columns: []string{}, Rows: [][]string{}}
+	out := integrationapi.Rows{Columns: []string{}, Rows: [][]string{}}
 	var target *model.Target
 	for i, t := range m.Targets {
 		if t.SQL == nil {
@@ -89,7 +89,7 @@ func writtenColumns(target *model.Target, catalog sqlcatalog.SQLColumns) []strin
 }
 
 // rowsQuery sorts only by an indexed key, so that the database need not read a large table.
-func rowsQuery(table *model.SQL, catalog sqlcatalog.SQLColumns, out integrations.Rows, in integrations.RowsInput) (sql string, params map[string]any) {
+func rowsQuery(table *model.SQL, catalog sqlcatalog.SQLColumns, out integrationapi.Rows, in integrationapi.RowsInput) (sql string, params map[string]any) {
 	list := func(names []string, suffix string) string {
 		var quoted []string
 		for _, name := range names {

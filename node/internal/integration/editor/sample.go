@@ -17,23 +17,23 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/payload"
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
-func isEmpty(s integrations.Sample) bool { return len(s.Content) == 0 && s.Records == "" && !s.Fetch }
+func isEmpty(s integrationapi.Sample) bool { return len(s.Content) == 0 && s.Records == "" && !s.Fetch }
 
-func isMail(s integrations.Sample) bool { return strings.EqualFold(path.Ext(s.Name), ".eml") }
+func isMail(s integrationapi.Sample) bool { return strings.EqualFold(path.Ext(s.Name), ".eml") }
 
 // isParsed reports whether a stored message is the JSON to which its channel converted its body.
-func isParsed(source model.Source, s integrations.Sample) bool {
+func isParsed(source model.Source, s integrationapi.Sample) bool {
 	return s.Message != "" && len(source.Fields) > 0 && json.Valid(s.Content) && s.Name == ""
 }
 
 // sampleOf returns the given sample, or else the one that the model stores.
-func sampleOf(m model.Model, given *integrations.Sample) (s integrations.Sample) {
+func sampleOf(m model.Model, given *integrationapi.Sample) (s integrationapi.Sample) {
 	if given != nil {
 		s = *given
 	}
@@ -43,9 +43,9 @@ func sampleOf(m model.Model, given *integrations.Sample) (s integrations.Sample)
 	return s
 }
 
-func checkSample(source model.Source, s integrations.Sample) error {
+func checkSample(source model.Source, s integrationapi.Sample) error {
 	switch {
-	case len(s.Content) > trial.MaxSample:
+	case len(s.Content) > rehearse.MaxSample:
 		return errors.New("the sample is larger than 2 MiB; use a smaller one, or the start of a CSV file")
 	case s.Records != "" && json.Unmarshal([]byte(s.Records), new([]json.RawMessage)) != nil:
 		return errors.New("the sample's records are not a JSON array; provide the sample again")
@@ -58,7 +58,7 @@ func checkSample(source model.Source, s integrations.Sample) error {
 var pathParameter = regexp.MustCompile(`\{(\w+)`)
 
 // metaOf returns the metadata of a sample, with examples for what only a real message has.
-func metaOf(m model.Model, s integrations.Sample) object {
+func metaOf(m model.Model, s integrationapi.Sample) object {
 	meta := object{}
 	switch m.Source.Channel["transport"] {
 	case "file":
@@ -83,12 +83,12 @@ func metaOf(m model.Model, s integrations.Sample) object {
 }
 
 // mailMeta returns the sender, subject and date of a sample that is a whole mail, and otherwise examples.
-func mailMeta(m model.Model, s integrations.Sample) object {
+func mailMeta(m model.Model, s integrationapi.Sample) object {
 	var own mail.Message
 	switch {
 	case s.Message != "" && json.Unmarshal(s.Content, &own) == nil:
 	case isMail(s) || m.Source.Attachments == "":
-		if parsed, err := mail.Parse(s.Content, "utf-8", trial.MaxSample); err == nil {
+		if parsed, err := mail.Parse(s.Content, "utf-8", rehearse.MaxSample); err == nil {
 			own = *parsed
 		}
 	}
@@ -107,12 +107,12 @@ func fileMeta(name string) object {
 	return object{"file": name, "stem": strings.TrimSuffix(name, extension), "extension": strings.TrimPrefix(extension, ".")}
 }
 
-func fileName(m model.Model, s integrations.Sample) string {
+func fileName(m model.Model, s integrationapi.Sample) string {
 	return path.Base(cmp.Or(s.Name, "sample."+m.Source.Format))
 }
 
 // input returns what the model's channel or job passes to the service for a sample.
-func (e Editor) input(m model.Model, s integrations.Sample, blobs *service.Blobs) ([]byte, error) {
+func (e Editor) input(m model.Model, s integrationapi.Sample, blobs *service.Blobs) ([]byte, error) {
 	if len(s.Content) == 0 {
 		return toJSON(m.Source.Job["payload"]), nil
 	}

@@ -13,8 +13,8 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
 	"signalbox.internal/node/internal/payload/archive"
-	"signalbox.internal/node/internal/runtime/trial"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/internal/runtime/rehearse"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // response is the start of what a source's request returns.
@@ -27,7 +27,7 @@ type response struct {
 
 // responseOf returns the response of a request whose format or sheet can be chosen, or else nothing. After a failure,
 // reading the records reports the cause.
-func (e Editor) responseOf(ctx context.Context, source model.Source, s integrations.Sample) (r response) {
+func (e Editor) responseOf(ctx context.Context, source model.Source, s integrationapi.Sample) (r response) {
 	if source.Request == nil || len(source.Fields) > 0 && source.Format != "xlsx" {
 		return r
 	}
@@ -95,7 +95,7 @@ func startOf(content io.ReadCloser, err error) []byte {
 		return nil
 	}
 	defer content.Close()
-	start, _ := io.ReadAll(io.LimitReader(content, trial.MaxSample))
+	start, _ := io.ReadAll(io.LimitReader(content, rehearse.MaxSample))
 	return start
 }
 

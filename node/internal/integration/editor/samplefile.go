@@ -13,16 +13,16 @@ import (
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/library/charset"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // SampleFile writes a model's stored records in the format of its source. The result is empty unless the source
 // would read the same records from it. pattern is that of a file channel, or "".
-func SampleFile(m model.Model, pattern string) integrations.SampleFile {
+func SampleFile(m model.Model, pattern string) integrationapi.SampleFile {
 	var records []json.RawMessage
 	source := m.Source
 	if json.Unmarshal([]byte(m.Sample), &records) != nil || len(records) == 0 || source.Records != "" || source.Entries != "" {
-		return integrations.SampleFile{}
+		return integrationapi.SampleFile{}
 	}
 	format := cmp.Or(source.Format, "json")
 	var text bytes.Buffer
@@ -41,10 +41,10 @@ func SampleFile(m model.Model, pattern string) integrations.SampleFile {
 	}
 	content, err := charset.Encode(source.Charset, text.Bytes())
 	if err != nil || text.Len() == 0 {
-		return integrations.SampleFile{}
+		return integrationapi.SampleFile{}
 	}
 	types := map[string]string{"csv": "text/csv", "jsonl": "application/x-ndjson", "json": "application/json"}
-	return integrations.SampleFile{Name: sampleName(pattern, format), ContentType: types[format], Content: content}
+	return integrationapi.SampleFile{Name: sampleName(pattern, format), ContentType: types[format], Content: content}
 }
 
 // csvOf returns nil for a layout that the records do not describe.

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -109,9 +109,9 @@ func (s Stored) OpenedFiles() map[string][]byte {
 }
 
 // Open returns the model with the current settings of its channel or job.
-func (s Stored) Open() (out integrations.Opened, err error) {
+func (s Stored) Open() (out integrationapi.Opened, err error) {
 	const action = "open integration"
-	out = integrations.Opened{Base: s.Base(), Edited: s.edited(), Legacy: s.isLegacy()}
+	out = integrationapi.Opened{Base: s.Base(), Edited: s.edited(), Legacy: s.isLegacy()}
 	current := odb.BoundSpec(s.Trigger.Spec)
 	switch {
 	case out.Legacy && s.Trigger.Kind == "channel":

@@ -12,39 +12,39 @@ import (
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) deleteIntegration(c *endpoint.Call, request wire.NameAndBody[integrations.DeleteRequest]) (integrations.Deletion, error) {
+func (h Handlers) deleteIntegration(c *endpoint.Call, request wire.NameAndBody[integrationapi.DeleteRequest]) (integrationapi.Deletion, error) {
 	in, snap, err := h.deployedIntegration(c, request.Name)
 	if err != nil {
-		return integrations.Deletion{}, err
+		return integrationapi.Deletion{}, err
 	}
 	reason, err := c.Reason(request.Body.Reason)
 	if err != nil {
-		return integrations.Deletion{}, err
+		return integrationapi.Deletion{}, err
 	}
 	out, changes, err := h.planDeletion(c.Context(), snap, in)
 	if err != nil {
-		return integrations.Deletion{}, err
+		return integrationapi.Deletion{}, err
 	}
 	refusal := cmp.Or(h.checkUnfinished(c.Context(), in.Name, &out), h.checkQueued(c.Context(), in, &out))
 	if request.Body.DryRun {
 		return out, nil
 	}
 	if refusal != nil && !request.Body.Force {
-		return integrations.Deletion{}, refusal
+		return integrationapi.Deletion{}, refusal
 	}
 	if request.Body.Expect != nil && !slices.Equal(request.Body.Expect, out.Deleted) {
-		return integrations.Deletion{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "the parts of integration %s have changed; nothing was deleted; review the deletion again", in.Name)
+		return integrationapi.Deletion{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "the parts of integration %s have changed; nothing was deleted; review the deletion again", in.Name)
 	}
 	if request.Body.Force {
 		h.Changes = h.Changes.Abandoning()
 	}
 	rev, err := h.Changes.Commit(c, cmp.Or(reason, "delete integration "+in.Name), changes)
 	if err != nil {
-		return integrations.Deletion{}, err
+		return integrationapi.Deletion{}, err
 	}
 	h.Changes.Await(c, rev.Revision)
 	out.Revision, out.Warnings = rev.Revision, h.Changes.Backlog.CommittedOrphans(c.Context(), rev)
@@ -62,7 +62,7 @@ func (h Handlers) deleteIntegration(c *endpoint.Call, request wire.NameAndBody[i
 }
 
 // checkUnfinished adds the unfinished runs to a deletion, and returns the error with which they prevent it.
-func (h Handlers) checkUnfinished(ctx context.Context, name string, out *integrations.Deletion) (err error) {
+func (h Handlers) checkUnfinished(ctx context.Context, name string, out *integrationapi.Deletion) (err error) {
 	switch out.Unfinished, err = h.Ledger.Unfinished(ctx, name); {
 	case len(out.Unfinished) > 0:
 		return endpoint.Reject(http.StatusConflict, api.CodeConflict,
@@ -75,7 +75,7 @@ func (h Handlers) checkUnfinished(ctx context.Context, name string, out *integra
 	return nil
 }
 
-func describeUnfinished(runs []integrations.UnfinishedRun) string {
+func describeUnfinished(runs []integrationapi.UnfinishedRun) string {
 	var texts []string
 	for _, r := range runs {
 		texts = append(texts, r.String())
@@ -83,7 +83,7 @@ func describeUnfinished(runs []integrations.UnfinishedRun) string {
 	return endpoint.Shorten(texts)
 }
 
-func (h Handlers) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inventory.Integration) (out integrations.Deletion, changes []odb.Change, err error) {
+func (h Handlers) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inventory.Integration) (out integrationapi.Deletion, changes []odb.Change, err error) {
 	all, err := h.Inventory.List(ctx, snap, h.Changes.Code.Deployer)
 	if err != nil {
 		return out, nil, err

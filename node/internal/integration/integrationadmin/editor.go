@@ -11,43 +11,43 @@ import (
 	"signalbox.internal/node/internal/ops/starter"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
-func integrationGallery(c *endpoint.Call, in integrations.IntegrationGalleryInput) (integrations.Gallery, error) {
+func integrationGallery(c *endpoint.Call, in integrationapi.IntegrationGalleryInput) (integrationapi.Gallery, error) {
 	name, zone := cmp.Or(odb.CleanName(in.Name), "integration"), cmp.Or(in.Zone, "UTC")
 	if len(name)+len(zone) > 1000 {
-		return integrations.Gallery{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "name or zone is too long")
+		return integrationapi.Gallery{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "name or zone is too long")
 	}
 	snap, err := c.Readable()
 	if err != nil {
-		return integrations.Gallery{}, err
+		return integrationapi.Gallery{}, err
 	}
 	return editor.Gallery(name, zone, editor.FreeAddress(snap)), nil
 }
 
-func (h Handlers) analyzeSample(c *endpoint.Call, in wire.Body[integrations.AnalyzeRequest]) (integrations.Analysis, error) {
-	return withEditor(h, c, in.Body.Model.Name, &in.Body.Sample, func(e editor.Editor) (integrations.Analysis, error) {
+func (h Handlers) analyzeSample(c *endpoint.Call, in wire.Body[integrationapi.AnalyzeRequest]) (integrationapi.Analysis, error) {
+	return withEditor(h, c, in.Body.Model.Name, &in.Body.Sample, func(e editor.Editor) (integrationapi.Analysis, error) {
 		return e.Analyze(c.Context(), in.Body)
 	})
 }
 
-func (h Handlers) describeTarget(c *endpoint.Call, in wire.Body[integrations.DescribeRequest]) (integrations.Description, error) {
-	return withEditor(h, c, in.Body.Model.Name, in.Body.Sample, func(e editor.Editor) (integrations.Description, error) {
+func (h Handlers) describeTarget(c *endpoint.Call, in wire.Body[integrationapi.DescribeRequest]) (integrationapi.Description, error) {
+	return withEditor(h, c, in.Body.Model.Name, in.Body.Sample, func(e editor.Editor) (integrationapi.Description, error) {
 		return e.Describe(c.Context(), in.Body)
 	})
 }
 
-func (h Handlers) previewIntegration(c *endpoint.Call, in wire.Body[integrations.PreviewRequest]) (integrations.Preview, error) {
-	return withEditor(h, c, in.Body.Model.Name, in.Body.Sample, func(e editor.Editor) (integrations.Preview, error) {
+func (h Handlers) previewIntegration(c *endpoint.Call, in wire.Body[integrationapi.PreviewRequest]) (integrationapi.Preview, error) {
+	return withEditor(h, c, in.Body.Model.Name, in.Body.Sample, func(e editor.Editor) (integrationapi.Preview, error) {
 		return e.Preview(c.Context(), in.Body), nil
 	})
 }
 
 // withEditor loads the sample, which may be nil, and calls run. The audit log records the messages and connections that
 // are read.
-func withEditor[Out any](h Handlers, c *endpoint.Call, name string, sample *integrations.Sample, run func(editor.Editor) (Out, error)) (Out, error) {
+func withEditor[Out any](h Handlers, c *endpoint.Call, name string, sample *integrationapi.Sample, run func(editor.Editor) (Out, error)) (Out, error) {
 	var none Out
 	snap, err := c.Readable()
 	if err != nil {
@@ -75,7 +75,7 @@ func withEditor[Out any](h Handlers, c *endpoint.Call, name string, sample *inte
 }
 
 // loadSample sets the content of a sample to the stored input of its message. Only an integration's ledger stores files.
-func (h Handlers) loadSample(c *endpoint.Call, integration string, s *integrations.Sample) error {
+func (h Handlers) loadSample(c *endpoint.Call, integration string, s *integrationapi.Sample) error {
 	if err := c.MayReadContent(); err != nil {
 		return err
 	}
@@ -99,10 +99,10 @@ func (h Handlers) loadSample(c *endpoint.Call, integration string, s *integratio
 	return nil
 }
 
-func (h Handlers) openIntegration(c *endpoint.Call, in wire.Name) (integrations.Opened, error) {
+func (h Handlers) openIntegration(c *endpoint.Call, in wire.Name) (integrationapi.Opened, error) {
 	_, stored, err := h.storedIntegration(c, in.Name)
 	if err != nil {
-		return integrations.Opened{}, err
+		return integrationapi.Opened{}, err
 	}
 	return stored.Open()
 }
@@ -115,6 +115,6 @@ func (h Handlers) storedIntegration(c *endpoint.Call, name string) (snap *odb.Sn
 	return snap, stored, err
 }
 
-func starterCode(_ *endpoint.Call, in wire.Body[integrations.CodeRequest]) (integrations.Code, error) {
+func starterCode(_ *endpoint.Call, in wire.Body[integrationapi.CodeRequest]) (integrationapi.Code, error) {
 	return starter.Generate(in.Body)
 }

@@ -15,15 +15,15 @@ import (
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/internal/storage/pause"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // Ledger has the runs and rejected records of integrations; see [ledger.Ledger].
 type Ledger interface {
-	Activities(ctx context.Context) (map[string]integrations.Activity, error)
+	Activities(ctx context.Context) (map[string]integrationapi.Activity, error)
 	Unresolved(ctx context.Context) map[string]int64
-	Unfinished(ctx context.Context, integration string) ([]integrations.UnfinishedRun, error)
-	Rejected(ctx context.Context, q ledger.RejectedQuery) (integrations.RejectedRecords, error)
+	Unfinished(ctx context.Context, integration string) ([]integrationapi.UnfinishedRun, error)
+	Rejected(ctx context.Context, q ledger.RejectedQuery) (integrationapi.RejectedRecords, error)
 	Input(ctx context.Context, integration, id string, permission content.Permission) (ledger.Input, error)
 	Forget(ctx context.Context, integration string, revision int64) error
 	Memory() *memory.Store
@@ -56,29 +56,29 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(integrations.IntegrationGallery, integrationGallery),
-		endpoint.Handle(integrations.AnalyzeSample, h.analyzeSample),
-		endpoint.Handle(integrations.DescribeTarget, h.describeTarget),
-		endpoint.Handle(integrations.PreviewIntegration, h.previewIntegration),
-		endpoint.Handle(integrations.SaveIntegration, h.saveIntegration),
-		endpoint.Handle(integrations.OpenIntegration, h.openIntegration),
-		endpoint.Handle(integrations.ListIntegrations, h.listIntegrations),
-		endpoint.Handle(integrations.ShowIntegration, h.showIntegration),
-		endpoint.Handle(integrations.PauseIntegration, h.pauseIntegration),
-		endpoint.Handle(integrations.ResumeIntegration, h.resumeIntegration),
-		endpoint.Handle(integrations.PauseTargetQueue, h.pauseTargetQueue),
-		endpoint.Handle(integrations.ResumeTargetQueue, h.resumeTargetQueue),
-		endpoint.Handle(integrations.RunIntegration, h.runIntegration),
-		endpoint.Handle(integrations.ConfirmRemoval, h.confirmRemoval),
-		endpoint.Handle(integrations.DeclineRemoval, h.declineRemoval),
-		endpoint.Handle(integrations.DeleteIntegration, h.deleteIntegration),
-		endpoint.Handle(integrations.ListIntegrationRuns, h.listIntegrationRuns),
-		endpoint.Handle(integrations.ShowIntegrationMemory, h.showIntegrationMemory),
-		endpoint.Handle(integrations.ForgetIntegrationKeys, h.forgetIntegrationKeys),
-		endpoint.Handle(integrations.DecideUnconfirmedKeys, h.decideUnconfirmedKeys),
-		endpoint.Handle(integrations.ListRejectedRecords, h.listRejectedRecords),
-		endpoint.Handle(integrations.ShowIntegrationSample, h.showIntegrationSample),
-		endpoint.Handle(integrations.ListIntegrationRows, h.listIntegrationRows),
-		endpoint.Handle(integrations.StarterCode, starterCode),
+		endpoint.Handle(integrationapi.IntegrationGallery, integrationGallery),
+		endpoint.Handle(integrationapi.AnalyzeSample, h.analyzeSample),
+		endpoint.Handle(integrationapi.DescribeTarget, h.describeTarget),
+		endpoint.Handle(integrationapi.PreviewIntegration, h.previewIntegration),
+		endpoint.Handle(integrationapi.SaveIntegration, h.saveIntegration),
+		endpoint.Handle(integrationapi.OpenIntegration, h.openIntegration),
+		endpoint.Handle(integrationapi.ListIntegrations, h.listIntegrations),
+		endpoint.Handle(integrationapi.ShowIntegration, h.showIntegration),
+		endpoint.Handle(integrationapi.PauseIntegration, h.pauseIntegration),
+		endpoint.Handle(integrationapi.ResumeIntegration, h.resumeIntegration),
+		endpoint.Handle(integrationapi.PauseTargetQueue, h.pauseTargetQueue),
+		endpoint.Handle(integrationapi.ResumeTargetQueue, h.resumeTargetQueue),
+		endpoint.Handle(integrationapi.RunIntegration, h.runIntegration),
+		endpoint.Handle(integrationapi.ConfirmRemoval, h.confirmRemoval),
+		endpoint.Handle(integrationapi.DeclineRemoval, h.declineRemoval),
+		endpoint.Handle(integrationapi.DeleteIntegration, h.deleteIntegration),
+		endpoint.Handle(integrationapi.ListIntegrationRuns, h.listIntegrationRuns),
+		endpoint.Handle(integrationapi.ShowIntegrationMemory, h.showIntegrationMemory),
+		endpoint.Handle(integrationapi.ForgetIntegrationKeys, h.forgetIntegrationKeys),
+		endpoint.Handle(integrationapi.DecideUnconfirmedKeys, h.decideUnconfirmedKeys),
+		endpoint.Handle(integrationapi.ListRejectedRecords, h.listRejectedRecords),
+		endpoint.Handle(integrationapi.ShowIntegrationSample, h.showIntegrationSample),
+		endpoint.Handle(integrationapi.ListIntegrationRows, h.listIntegrationRows),
+		endpoint.Handle(integrationapi.StarterCode, starterCode),
 	}
 }

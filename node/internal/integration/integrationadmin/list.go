@@ -8,31 +8,31 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) listIntegrations(c *endpoint.Call, _ wire.None) (api.List[integrations.Summary], error) {
+func (h Handlers) listIntegrations(c *endpoint.Call, _ wire.None) (api.List[integrationapi.Summary], error) {
 	snap, err := c.Readable()
 	if err != nil {
-		return api.List[integrations.Summary]{}, err
+		return api.List[integrationapi.Summary]{}, err
 	}
 	all, err := h.Inventory.List(c.Context(), snap, h.Changes.Code.Deployer)
 	if err != nil {
-		return api.List[integrations.Summary]{}, err
+		return api.List[integrationapi.Summary]{}, err
 	}
 	items, err := h.summarizeIntegrations(c, snap, all...)
-	return api.List[integrations.Summary]{Items: items}, err
+	return api.List[integrationapi.Summary]{Items: items}, err
 }
 
-func (h Handlers) showIntegration(c *endpoint.Call, in wire.Name) (integrations.Summary, error) {
+func (h Handlers) showIntegration(c *endpoint.Call, in wire.Name) (integrationapi.Summary, error) {
 	found, snap, err := h.deployedIntegration(c, in.Name)
 	if err != nil {
-		return integrations.Summary{}, err
+		return integrationapi.Summary{}, err
 	}
 	items, err := h.summarizeIntegrations(c, snap, found)
 	if err != nil {
-		return integrations.Summary{}, err
+		return integrationapi.Summary{}, err
 	}
 	return items[0], nil
 }
@@ -55,8 +55,8 @@ func (h Handlers) deployedIntegration(c *endpoint.Call, name string) (*inventory
 	return nil, nil, err
 }
 
-func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, all ...*inventory.Integration) ([]integrations.Summary, error) {
-	items := []integrations.Summary{}
+func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, all ...*inventory.Integration) ([]integrationapi.Summary, error) {
+	items := []integrationapi.Summary{}
 	if len(all) == 0 {
 		return items, nil
 	}
@@ -92,7 +92,7 @@ func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, al
 	return items, err
 }
 
-func isRunning(r integrations.Run) bool { return r.State == integrations.RunRunning }
+func isRunning(r integrationapi.Run) bool { return r.State == integrationapi.RunRunning }
 
 func (h Handlers) triggerStatus(c *endpoint.Call, all []*inventory.Integration) (inventory.Status, error) {
 	status := inventory.Status{

@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/internal/payload/recordops"
 	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -27,16 +27,16 @@ func keyFields(in *inventory.Integration) []string {
 	return []string{}
 }
 
-func (h Handlers) showIntegrationMemory(c *endpoint.Call, request wire.Name) (integrations.Memory, error) {
+func (h Handlers) showIntegrationMemory(c *endpoint.Call, request wire.Name) (integrationapi.Memory, error) {
 	in, _, err := h.deployedIntegration(c, request.Name)
 	if err != nil {
-		return integrations.Memory{}, err
+		return integrationapi.Memory{}, err
 	}
 	keys, err := h.Ledger.Memory().Count(c.Context(), in.Services[0].Definition)
-	return integrations.Memory{Key: keyFields(in), Keys: keys, Limit: memory.MaxKeys}, err
+	return integrationapi.Memory{Key: keyFields(in), Keys: keys, Limit: memory.MaxKeys}, err
 }
 
-func (h Handlers) forgetIntegrationKeys(c *endpoint.Call, request wire.NameAndBody[integrations.ForgetRequest]) (out integrations.Forgotten, err error) {
+func (h Handlers) forgetIntegrationKeys(c *endpoint.Call, request wire.NameAndBody[integrationapi.ForgetRequest]) (out integrationapi.Forgotten, err error) {
 	in, _, err := h.deployedIntegration(c, request.Name)
 	if err != nil {
 		return out, err
@@ -62,13 +62,13 @@ func (h Handlers) forgetIntegrationKeys(c *endpoint.Call, request wire.NameAndBo
 	return out, err
 }
 
-func (h Handlers) decideUnconfirmedKeys(c *endpoint.Call, request wire.NameAndBody[integrations.KeysDecision]) (out integrations.DecidedKeys, err error) {
+func (h Handlers) decideUnconfirmedKeys(c *endpoint.Call, request wire.NameAndBody[integrationapi.KeysDecision]) (out integrationapi.DecidedKeys, err error) {
 	in, _, err := h.deployedIntegration(c, request.Name)
 	if err != nil {
 		return out, err
 	}
 	action := request.Body.Action
-	if action != integrations.KeysRedeliver && action != integrations.KeysAccept {
+	if action != integrationapi.KeysRedeliver && action != integrationapi.KeysAccept {
 		return out, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "action must be redeliver or accept")
 	}
 	question, err := h.Redelivery.QuestionOf(c.Context(), in.Name)
@@ -90,7 +90,7 @@ func (h Handlers) decideUnconfirmedKeys(c *endpoint.Call, request wire.NameAndBo
 	return out, err
 }
 
-func checkForget(in *inventory.Integration, request integrations.ForgetRequest) error {
+func checkForget(in *inventory.Integration, request integrationapi.ForgetRequest) error {
 	switch fields := keyFields(in); {
 	case request.All == (len(request.Key) > 0):
 		return endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the request must have either all or key")
@@ -114,14 +114,14 @@ func (s *integrationSave) noteMemory(snap *odb.Snapshot) {
 		return
 	}
 	if keys, err := s.h.Ledger.Memory().Count(s.c.Context(), service); err != nil || keys > 0 { // unreadable keys must not prevent a save
-		s.out.Memory = &integrations.MemoryNotice{Keys: keys, Effect: s.memoryEffect}
+		s.out.Memory = &integrationapi.MemoryNotice{Keys: keys, Effect: s.memoryEffect}
 	}
 }
 
 // forget follows the revision, so that the earlier code remembers nothing afterwards. Keys that no longer apply are
 // forgotten without a request, because they would be wrong once the edit is reverted.
 func (s *integrationSave) forget() {
-	isObsolete := s.memoryEffect == integrations.MemoryRestarts || s.memoryEffect == integrations.MemoryDeleted
+	isObsolete := s.memoryEffect == integrationapi.MemoryRestarts || s.memoryEffect == integrationapi.MemoryDeleted
 	service, exists := s.h.Env.Running().Get("service", s.out.Service)
 	if !exists || !s.in.Forget && !isObsolete {
 		return

@@ -13,19 +13,19 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) pauseTargetQueue(c *endpoint.Call, in integrations.QueueInput) (wire.None, error) {
+func (h Handlers) pauseTargetQueue(c *endpoint.Call, in integrationapi.QueueInput) (wire.None, error) {
 	return wire.None{}, h.setQueuePaused(c, in, true, "queue of a target paused")
 }
 
-func (h Handlers) resumeTargetQueue(c *endpoint.Call, in integrations.QueueInput) (wire.None, error) {
+func (h Handlers) resumeTargetQueue(c *endpoint.Call, in integrationapi.QueueInput) (wire.None, error) {
 	return wire.None{}, h.setQueuePaused(c, in, false, "queue of a target resumed")
 }
 
-func (h Handlers) setQueuePaused(c *endpoint.Call, request integrations.QueueInput, paused bool, event string) error {
+func (h Handlers) setQueuePaused(c *endpoint.Call, request integrationapi.QueueInput, paused bool, event string) error {
 	in, _, err := h.deployedIntegration(c, request.Name)
 	if err != nil {
 		return err
@@ -109,7 +109,7 @@ func (s *integrationSave) forgetRemovedQueues() {
 }
 
 // checkQueued adds the messages in the queues to a deletion, and returns the error with which they prevent it.
-func (h Handlers) checkQueued(ctx context.Context, in *inventory.Integration, out *integrations.Deletion) error {
+func (h Handlers) checkQueued(ctx context.Context, in *inventory.Integration, out *integrationapi.Deletion) error {
 	all, err := h.backlogs(ctx, in)
 	if err != nil {
 		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "cannot read the queues of integration %s: %v; nothing was deleted; try again, or use --force", in.Name, err)
@@ -129,7 +129,7 @@ func (h Handlers) checkQueued(ctx context.Context, in *inventory.Integration, ou
 }
 
 // forgetQueues deletes the counts of a deleted integration's queues.
-func (h Handlers) forgetQueues(ctx context.Context, in *inventory.Integration, out *integrations.Deletion) {
+func (h Handlers) forgetQueues(ctx context.Context, in *inventory.Integration, out *integrationapi.Deletion) {
 	for _, d := range in.Queues {
 		if err := h.Ledger.Forget(ctx, d.S.Service, out.Revision); err != nil {
 			out.Warnings = append(out.Warnings, "the counts of its queue "+model.QueueOf(d.S)+" remain: "+err.Error())

@@ -9,20 +9,20 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/redelivery"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // redeliveryWait is how long a decision waits for the inputs, which continue afterwards.
 const redeliveryWait = 20 * time.Second
 
-func (h Handlers) decideInputs(c *endpoint.Call, name string, q *redelivery.Question, action string) (out integrations.DecidedKeys, err error) {
+func (h Handlers) decideInputs(c *endpoint.Call, name string, q *redelivery.Question, action string) (out integrationapi.DecidedKeys, err error) {
 	switch {
-	case action == integrations.KeysAccept:
-		out.Outcome, err = integrations.InputsDismissed, h.Redelivery.Dismiss(c.Context(), q)
+	case action == integrationapi.KeysAccept:
+		out.Outcome, err = integrationapi.InputsDismissed, h.Redelivery.Dismiss(c.Context(), q)
 	case q.Inputs.Manual != "":
 		err = endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s cannot deliver this input again; have its sender deliver the current data, and dismiss the item", name)
-	case q.Inputs.Source == integrations.SourceJob:
-		out.Outcome = integrations.RunRunning
+	case q.Inputs.Source == integrationapi.SourceJob:
+		out.Outcome = integrationapi.RunRunning
 		_, err = h.runIntegration(c, wire.Name{Name: name})
 		return out, err
 	default:
@@ -35,7 +35,7 @@ func (h Handlers) decideInputs(c *endpoint.Call, name string, q *redelivery.Ques
 }
 
 // continueRedelivery delivers the affected inputs again after their removal was confirmed.
-func (h Handlers) continueRedelivery(c *endpoint.Call, name string) (out integrations.ConfirmedRemoval, err error) {
+func (h Handlers) continueRedelivery(c *endpoint.Call, name string) (out integrationapi.ConfirmedRemoval, err error) {
 	q, err := h.Redelivery.QuestionOf(c.Context(), name)
 	if err != nil {
 		return out, err
@@ -44,10 +44,10 @@ func (h Handlers) continueRedelivery(c *endpoint.Call, name string) (out integra
 		return out, endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s has no affected input that it can deliver again; decline the removal, and have the sender deliver the input", name)
 	}
 	decided, err := h.redeliver(c, q)
-	return integrations.ConfirmedRemoval{Outcome: decided.Outcome}, err
+	return integrationapi.ConfirmedRemoval{Outcome: decided.Outcome}, err
 }
 
-func (h Handlers) redeliver(c *endpoint.Call, q *redelivery.Question) (integrations.DecidedKeys, error) {
+func (h Handlers) redeliver(c *endpoint.Call, q *redelivery.Question) (integrationapi.DecidedKeys, error) {
 	ctx, account := context.WithoutCancel(c.Context()), c.Caller.Account
 	inputs, finished := 0, make(chan error, 1)
 	go func() {
@@ -57,9 +57,9 @@ func (h Handlers) redeliver(c *endpoint.Call, q *redelivery.Question) (integrati
 	}()
 	select {
 	case err := <-finished:
-		return integrations.DecidedKeys{Outcome: integrations.RunDone, Inputs: inputs}, err
+		return integrationapi.DecidedKeys{Outcome: integrationapi.RunDone, Inputs: inputs}, err
 	case <-time.After(redeliveryWait):
 	case <-c.Context().Done():
 	}
-	return integrations.DecidedKeys{Outcome: integrations.RunRunning}, nil
+	return integrationapi.DecidedKeys{Outcome: integrationapi.RunRunning}, nil
 }

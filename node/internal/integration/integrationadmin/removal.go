@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,8 +19,8 @@ const confirmWait = time.Minute
 
 // Removals has the questions of runs that would remove rows; see [ledger.Ledger].
 type Removals interface {
-	ConfirmRemoval(ctx context.Context, integration, id string) (integrations.Removal, error)
-	DeclineRemoval(ctx context.Context, integration, id string) (integrations.Removal, error)
+	ConfirmRemoval(ctx context.Context, integration, id string) (integrationapi.Removal, error)
+	DeclineRemoval(ctx context.Context, integration, id string) (integrationapi.Removal, error)
 	DismissWithheld(ctx context.Context, integration, id string) (found bool, err error)
 }
 
@@ -30,7 +30,7 @@ type Failures interface {
 	Discard(ctx context.Context, in api.Discard, account string, permission content.Permission) (api.DiscardedMessages, error)
 }
 
-func (h Handlers) confirmRemoval(c *endpoint.Call, in wire.NameAndBody[integrations.RemovalDecision]) (out integrations.ConfirmedRemoval, err error) {
+func (h Handlers) confirmRemoval(c *endpoint.Call, in wire.NameAndBody[integrationapi.RemovalDecision]) (out integrationapi.ConfirmedRemoval, err error) {
 	found, _, err := h.deployedIntegration(c, in.Name)
 	if err != nil {
 		return out, err
@@ -55,19 +55,19 @@ func (h Handlers) confirmRemoval(c *endpoint.Call, in wire.NameAndBody[integrati
 	}
 	switch {
 	case result.Outcome == "done" && !result.Resolved:
-		out.Outcome = integrations.RunDone
+		out.Outcome = integrationapi.RunDone
 	case result.Outcome == "waiting", result.Outcome == "processing", ctx.Err() != nil:
-		out.Outcome = integrations.RunRunning
+		out.Outcome = integrationapi.RunRunning
 	case result.Outcome == "skipped", result.Resolved:
 		return out, endpoint.Reject(http.StatusConflict, api.CodeConflict,
 			"the removal is confirmed, but its input cannot be resent: %s; confirm again once that is resolved, or decline it and deliver the input again", h.Env.Mask(result.Error))
 	default:
-		out.Outcome, out.Error = integrations.RunFailed, h.Env.Mask(result.Error)
+		out.Outcome, out.Error = integrationapi.RunFailed, h.Env.Mask(result.Error)
 	}
 	return out, nil
 }
 
-func (h Handlers) declineRemoval(c *endpoint.Call, in wire.NameAndBody[integrations.RemovalDecision]) (wire.None, error) {
+func (h Handlers) declineRemoval(c *endpoint.Call, in wire.NameAndBody[integrationapi.RemovalDecision]) (wire.None, error) {
 	found, _, err := h.deployedIntegration(c, in.Name)
 	if err != nil {
 		return wire.None{}, err
@@ -93,6 +93,6 @@ func (h Handlers) declineRemoval(c *endpoint.Call, in wire.NameAndBody[integrati
 	return wire.None{}, err
 }
 
-func auditRemoval(c *endpoint.Call, event, integration string, r integrations.Removal) {
+func auditRemoval(c *endpoint.Call, event, integration string, r integrationapi.Removal) {
 	c.Audit(event, "integration", integration, "table", r.Table, "rows", strconv.FormatInt(r.Absent, 10), "cid", r.CID)
 }

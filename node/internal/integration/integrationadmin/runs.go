@@ -5,13 +5,13 @@ import (
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
-func (h Handlers) listIntegrationRuns(c *endpoint.Call, in wire.Name) (integrations.Activity, error) {
+func (h Handlers) listIntegrationRuns(c *endpoint.Call, in wire.Name) (integrationapi.Activity, error) {
 	all, err := h.Ledger.Activities(c.Context())
 	activity := all[in.Name]
-	activity.Runs = append([]integrations.Run{}, activity.Runs...)
+	activity.Runs = append([]integrationapi.Run{}, activity.Runs...)
 	for i, r := range activity.Runs {
 		if r.Error != "" && !c.SeesServiceErrors() {
 			activity.Runs[i].Error, activity.Runs[i].Invalid = health.Withheld, nil
@@ -20,6 +20,6 @@ func (h Handlers) listIntegrationRuns(c *endpoint.Call, in wire.Name) (integrati
 	return activity, err
 }
 
-func (h Handlers) listRejectedRecords(c *endpoint.Call, in integrations.ListRejectedRecordsInput) (integrations.RejectedRecords, error) {
+func (h Handlers) listRejectedRecords(c *endpoint.Call, in integrationapi.ListRejectedRecordsInput) (integrationapi.RejectedRecords, error) {
 	return h.Ledger.Rejected(c.Context(), ledger.RejectedQuery{Integration: in.Name, Run: in.Run, Search: in.Q, After: in.After, Limit: int(in.Limit)})
 }

@@ -13,12 +13,12 @@ import (
 	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/rehearsal"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,22 +26,22 @@ import (
 type integrationSave struct {
 	h      Handlers
 	c      *endpoint.Call
-	in     integrations.SaveRequest
+	in     integrationapi.SaveRequest
 	stored editor.Stored
 	change editor.Change
-	code   deployment.Code
-	out    integrations.Saved
+	code   deployplan.Code
+	out    integrationapi.Saved
 
 	proposal rehearsal.Proposal // the result of prepare
 
 	memoryEffect string // see [editor.MemoryEffect]
 }
 
-func (h Handlers) saveIntegration(c *endpoint.Call, request wire.Body[integrations.SaveRequest]) (integrations.Saved, error) {
+func (h Handlers) saveIntegration(c *endpoint.Call, request wire.Body[integrationapi.SaveRequest]) (integrationapi.Saved, error) {
 	in := request.Body
 	var err error
 	if in.Reason, err = c.Reason(in.Reason); err != nil {
-		return integrations.Saved{}, err
+		return integrationapi.Saved{}, err
 	}
 	in.Model.Name = odb.CleanName(in.Model.Name)
 	c.About("package", in.Model.Name)
@@ -60,7 +60,7 @@ func (h Handlers) saveIntegration(c *endpoint.Call, request wire.Body[integratio
 }
 
 // Propose plans the saving of an integration for a rehearsal, with the checks of a dry run.
-func (h Handlers) Propose(c *endpoint.Call, in integrations.SaveRequest) (rehearsal.Proposal, error) {
+func (h Handlers) Propose(c *endpoint.Call, in integrationapi.SaveRequest) (rehearsal.Proposal, error) {
 	in.Model.Name, in.DryRun = odb.CleanName(in.Model.Name), true
 	s := &integrationSave{h: h, c: c, in: in}
 	err := s.prepare()
@@ -89,7 +89,7 @@ func (s *integrationSave) prepare() error {
 	if s.proposal.Checked, err = h.Changes.Code.Compile(c, s.code); err != nil {
 		return err
 	}
-	s.out = integrations.Saved{
+	s.out = integrationapi.Saved{
 		Base: s.in.Base, Service: s.change.Service, Edited: s.change.Edited, Inactive: []string{},
 		Files:       append([]api.FileChange{}, new(promote.Differ).Files(stored.Files, s.change.Files)...),
 		Integration: compare.Packages(stored.OpenedFiles(), s.change.Files),
@@ -162,7 +162,7 @@ func (s *integrationSave) deploy() error {
 	}
 	request := deploy.Request{Sources: s.code.ChangedSources(), Actor: c.Actor(), Accept: func([]odb.Package) error { return nil }, Commit: commit}
 	if _, err := h.Changes.Code.Deployer.Deploy(c.Context(), request); err != nil {
-		return deployment.Problem(c, err)
+		return deployplan.Problem(c, err)
 	}
 	h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: s.out.Revision, Actor: c.Caller.Account, Text: s.stored.Name})
 	return nil

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -23,7 +23,7 @@ func TestSummaryHasTheCauseOfItsPause(t *testing.T) {
 		base.CauseChangedInput: {live: paused(base.CausePauseAfter), missing: []string{"sku"}},
 		base.CauseThrottled:    {live: paused(base.CauseThrottled), missing: []string{"sku"}},
 	} {
-		s := integrations.Summary{State: integrations.StateDisabled}
+		s := integrationapi.Summary{State: integrationapi.StateDisabled}
 		addChannel(&s, odb.Named[*odb.ChannelSpec]{S: &odb.ChannelSpec{Enabled: true}}, c.control, c.live)
 		SetMissing(&s, c.missing)
 		if !s.Cause.Is(want) {

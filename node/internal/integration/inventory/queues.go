@@ -6,7 +6,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -30,12 +30,12 @@ func (in *Integration) QueueChannels(id string) []odb.Named[*odb.ChannelSpec] {
 }
 
 // TargetQueues describes the queues in the order of their targets. activities are by the name of the service.
-func (in *Integration) TargetQueues(status Status, backlogs []api.Subscription, activities map[string]integrations.Activity) (queues []integrations.TargetQueue) {
+func (in *Integration) TargetQueues(status Status, backlogs []api.Subscription, activities map[string]integrationapi.Activity) (queues []integrationapi.TargetQueue) {
 	for _, t := range in.Model.Targets {
 		if !t.IsQueued() {
 			continue
 		}
-		q := integrations.TargetQueue{Name: t.QueueID(), Target: t.Name, Connection: t.Connection, Service: model.QueueService(in.Model.Name, t), State: integrations.StateMissing}
+		q := integrationapi.TargetQueue{Name: t.QueueID(), Target: t.Name, Connection: t.Connection, Service: model.QueueService(in.Model.Name, t), State: integrationapi.StateMissing}
 		q.Delivered = activities[q.Service].Total.Written
 		if channels := in.QueueChannels(q.Name); len(channels) > 0 {
 			d := channels[0]
@@ -50,19 +50,19 @@ func (in *Integration) TargetQueues(status Status, backlogs []api.Subscription, 
 	return queues
 }
 
-func setQueueState(q *integrations.TargetQueue, spec *odb.ChannelSpec, control odb.ChannelControl, live api.ChannelStatus) {
+func setQueueState(q *integrationapi.TargetQueue, spec *odb.ChannelSpec, control odb.ChannelControl, live api.ChannelStatus) {
 	switch {
 	case control.Paused:
-		q.State, q.Cause = integrations.StatePaused, base.NewCause(base.CauseOperator, "by", control.By)
+		q.State, q.Cause = integrationapi.StatePaused, base.NewCause(base.CauseOperator, "by", control.By)
 	case !spec.Enabled:
-		q.State = integrations.StateDisabled
+		q.State = integrationapi.StateDisabled
 	case live.Cause.Is(base.CausePauseAfter):
-		q.State = integrations.StateStopped
+		q.State = integrationapi.StateStopped
 	case live.Cause.Is(base.CauseRateLimited), live.Cause.Is(base.CauseChannelRestarting):
-		q.State = integrations.StateActive
+		q.State = integrationapi.StateActive
 	case live.State == api.ChannelDown && live.Reason != "connecting", live.State == api.ChannelPaused, live.Cause.Is(base.CauseRetrying):
-		q.State, q.Reason, q.Cause = integrations.StateBlocked, live.Reason, live.Cause
+		q.State, q.Reason, q.Cause = integrationapi.StateBlocked, live.Reason, live.Cause
 	default:
-		q.State = integrations.StateActive
+		q.State = integrationapi.StateActive
 	}
 }

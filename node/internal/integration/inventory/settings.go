@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/storage/adoption"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,7 +20,7 @@ func (c *Cache) Settings(ctx context.Context, snap *odb.Snapshot, sources Source
 	for _, in := range all {
 		switch s := in.setting(); {
 		case s.Code == "" || skip(s):
-		case s.Code == todowire.SettingEmptyRetains:
+		case s.Code == todoapi.SettingEmptyRetains:
 			retaining = append(retaining, s)
 		default:
 			settings = append(settings, s)
@@ -44,17 +44,17 @@ func (in *Integration) setting() adoption.Setting {
 	s := adoption.Setting{Definition: in.Services[0].Definition, Field: "package", Pinned: true, Integrations: []string{in.Name}}
 	switch {
 	case in.Outdated:
-		s.Code = todowire.SettingMapperCode
+		s.Code = todoapi.SettingMapperCode
 		s.Reason = "the former mapper generated its code, which can store wrong values; edit and save it, or convert it with signalbox generate --force"
 	case in.rejection != "":
-		s.Code, s.Pinned = todowire.SettingRejectedYAML, false
+		s.Code, s.Pinned = todoapi.SettingRejectedYAML, false
 		s.Reason = "it runs its stored code, without the corrections of this release, so values may be wrong until this is corrected: " + in.rejection
 	case !in.predatesRelease:
 	case in.runsEditedCode:
-		s.Code = todowire.SettingEditedCode
+		s.Code = todoapi.SettingEditedCode
 		s.Reason = "its code was edited, so it lacks the corrections that need new code; run signalbox generate --force, and repeat the edits"
 	case slices.ContainsFunc(in.Model.Targets, retainsByDefault):
-		s.Code, s.Field = todowire.SettingEmptyRetains, "on_empty"
+		s.Code, s.Field = todoapi.SettingEmptyRetains, "on_empty"
 	}
 	return s
 }

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,19 +22,19 @@ type Status struct {
 }
 
 // states are in order of precedence. An integration is paused only if nothing calls it.
-var states = []string{integrations.StateDisabled, integrations.StatePaused, integrations.StateActive, integrations.StateBlocked}
+var states = []string{integrationapi.StateDisabled, integrationapi.StatePaused, integrationapi.StateActive, integrationapi.StateBlocked}
 
-func raise(s *integrations.Summary, state, reason string, cause *base.Cause) {
+func raise(s *integrationapi.Summary, state, reason string, cause *base.Cause) {
 	if slices.Index(states, state) > slices.Index(states, s.State) {
 		s.State, s.Reason, s.Cause = state, reason, cause
 	}
 }
 
 // Summary describes the integration, without its runs.
-func (in *Integration) Summary(status Status) integrations.Summary {
-	s := integrations.Summary{
-		Name: in.Name, Service: in.Services[0].Name, State: integrations.StateDisabled, Outdated: in.Outdated, Edited: in.Edited,
-		Sources: []integrations.Endpoint{}, Targets: []integrations.Endpoint{}, Runnable: len(in.Jobs)+len(in.Polled()) > 0,
+func (in *Integration) Summary(status Status) integrationapi.Summary {
+	s := integrationapi.Summary{
+		Name: in.Name, Service: in.Services[0].Name, State: integrationapi.StateDisabled, Outdated: in.Outdated, Edited: in.Edited,
+		Sources: []integrationapi.Endpoint{}, Targets: []integrationapi.Endpoint{}, Runnable: len(in.Jobs)+len(in.Polled()) > 0,
 	}
 	s.Remembers = in.Model.ChangedStep() != nil
 	if in.Invalid != nil {
@@ -51,20 +51,20 @@ func (in *Integration) Summary(status Status) integrations.Summary {
 		in.addJob(&s, d, status.Jobs[d.Name])
 	}
 	s.MissingConnections = in.missingConnections(status.Snapshot)
-	if s.State != integrations.StateActive {
+	if s.State != integrationapi.StateActive {
 		return s
 	}
 	for _, name := range s.MissingConnections {
-		raise(&s, integrations.StateBlocked, "the connection "+name+" does not exist; edit the integration and choose another", nil)
+		raise(&s, integrationapi.StateBlocked, "the connection "+name+" does not exist; edit the integration and choose another", nil)
 	}
 	for _, p := range status.Problems {
 		key := p.Kind + "/" + p.Name
-		if key == in.Services[0].Key() || slices.ContainsFunc(s.Sources, func(e integrations.Endpoint) bool { return e.Definition == key }) {
-			raise(&s, integrations.StateBlocked, p.Reason, nil)
+		if key == in.Services[0].Key() || slices.ContainsFunc(s.Sources, func(e integrationapi.Endpoint) bool { return e.Definition == key }) {
+			raise(&s, integrationapi.StateBlocked, p.Reason, nil)
 		}
 	}
 	if !in.Services[0].S.Enabled {
-		raise(&s, integrations.StateBlocked, "service "+s.Service+" is disabled", base.NewCause(base.CauseServiceUnavailable, "service", s.Service))
+		raise(&s, integrationapi.StateBlocked, "service "+s.Service+" is disabled", base.NewCause(base.CauseServiceUnavailable, "service", s.Service))
 	}
 	return s
 }
@@ -84,33 +84,33 @@ func (in *Integration) missingConnections(snap *odb.Snapshot) (names []string) {
 
 // SetMissing records the fields that the integration's input lacks. If failures have paused the integration, the
 // changed input becomes the cause.
-func SetMissing(s *integrations.Summary, fields []string) {
+func SetMissing(s *integrationapi.Summary, fields []string) {
 	s.Missing = fields
 	if len(fields) > 0 && (s.Cause.Is(base.CausePauseAfter) || s.Cause.Is(base.CauseJobFailures)) {
 		s.Cause = base.NewCause(base.CauseChangedInput, "fields", strings.Join(fields, ", "))
 	}
 }
 
-func addChannel(s *integrations.Summary, d odb.Named[*odb.ChannelSpec], control odb.ChannelControl, live api.ChannelStatus) {
+func addChannel(s *integrationapi.Summary, d odb.Named[*odb.ChannelSpec], control odb.ChannelControl, live api.ChannelStatus) {
 	details := map[string]string{odb.TransportHTTP: d.S.Method + " " + d.S.Path, "file": d.S.File.Pattern, odb.TransportTopic: d.S.Topic.Name}
-	s.Sources = append(s.Sources, integrations.Endpoint{Type: d.S.Transport, Connection: d.S.Connection, Detail: details[d.S.Transport], Definition: d.Key()})
+	s.Sources = append(s.Sources, integrationapi.Endpoint{Type: d.S.Transport, Connection: d.S.Connection, Detail: details[d.S.Transport], Definition: d.Key()})
 	starting := live.Reason == "connecting"
 	switch {
 	case control.Paused:
 		s.Paused, s.PausedBy, s.PausedSince = true, control.By, control.Since
-		raise(s, integrations.StatePaused, "", base.NewCause(base.CauseOperator, "by", control.By))
+		raise(s, integrationapi.StatePaused, "", base.NewCause(base.CauseOperator, "by", control.By))
 	case !d.S.Enabled:
 	case live.State == api.ChannelDown && !starting || live.State == api.ChannelPaused:
-		raise(s, integrations.StateBlocked, live.Reason, live.Cause)
+		raise(s, integrationapi.StateBlocked, live.Reason, live.Cause)
 	case control.Restored.Source: // a synchronous HTTP channel has no consumer that reports it
-		raise(s, integrations.StateBlocked, "its remembered keys were restored from an earlier state; decide with signalbox todo", base.NewCause(base.CauseRestoredSource))
+		raise(s, integrationapi.StateBlocked, "its remembered keys were restored from an earlier state; decide with signalbox todo", base.NewCause(base.CauseRestoredSource))
 	default:
-		raise(s, integrations.StateActive, "", nil)
+		raise(s, integrationapi.StateActive, "", nil)
 	}
 }
 
-func (in *Integration) addJob(s *integrations.Summary, d odb.Named[*odb.JobSpec], job api.Job) {
-	source := integrations.Endpoint{Type: "schedule", Detail: job.When, Definition: d.Key()}
+func (in *Integration) addJob(s *integrationapi.Summary, d odb.Named[*odb.JobSpec], job api.Job) {
+	source := integrationapi.Endpoint{Type: "schedule", Detail: job.When, Definition: d.Key()}
 	if q := in.Model.Source.Query; q != nil {
 		source.Connection = q.Connection
 	} else if r := in.Model.Source.Request; r != nil {
@@ -123,17 +123,17 @@ func (in *Integration) addJob(s *integrations.Summary, d odb.Named[*odb.JobSpec]
 	switch {
 	case job.Pause != nil && !job.Pause.All:
 		s.Paused, s.PausedBy, s.PausedSince = true, job.Pause.By, job.Pause.Since
-		raise(s, integrations.StatePaused, job.Pause.Why, job.Cause)
+		raise(s, integrationapi.StatePaused, job.Pause.Why, job.Cause)
 	case !d.S.Enabled:
 	case job.State == "paused":
-		raise(s, integrations.StateBlocked, "all jobs or the cluster are paused", job.Cause)
+		raise(s, integrationapi.StateBlocked, "all jobs or the cluster are paused", job.Cause)
 	default:
-		raise(s, integrations.StateActive, "", nil)
+		raise(s, integrationapi.StateActive, "", nil)
 	}
 }
 
-func targetOf(t model.Target) integrations.Endpoint {
-	e := integrations.Endpoint{Connection: t.Connection}
+func targetOf(t model.Target) integrationapi.Endpoint {
+	e := integrationapi.Endpoint{Connection: t.Connection}
 	switch {
 	case t.SQL != nil:
 		e.Type, e.Detail = "sql", t.SQL.Table

@@ -4,16 +4,16 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // WaitOf returns what a run that uses the named connections waits for, or nil.
-func WaitOf(names []string, connections []api.Connection) *integrations.Wait {
+func WaitOf(names []string, connections []api.Connection) *integrationapi.Wait {
 	for _, c := range connections {
 		if c.ThrottledUntil.IsZero() || !slices.Contains(names, c.Name) {
 			continue
 		}
-		wait := &integrations.Wait{Connection: c.Name}
+		wait := &integrationapi.Wait{Connection: c.Name}
 		if c.State == "down" { // otherwise its error is an earlier one
 			wait.Reason, wait.Cause = c.Error, c.Cause
 		}

@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestRunWaitsOnlyForItsHeldConnections(t *testing.T) {
@@ -17,7 +17,7 @@ func TestRunWaitsOnlyForItsHeldConnections(t *testing.T) {
 		{Name: "api", State: "up", Error: "an earlier error", ThrottledUntil: until},
 		{Name: "smtp", State: "down", Error: "over quota", Cause: quota, ThrottledUntil: until},
 	}
-	for name, want := range map[string]*integrations.Wait{
+	for name, want := range map[string]*integrationapi.Wait{
 		"db":   nil,
 		"api":  {Connection: "api"},
 		"smtp": {Connection: "smtp", Reason: "over quota", Cause: quota},

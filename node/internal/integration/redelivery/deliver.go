@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/runtime/ledger"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,7 +26,7 @@ func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int,
 	replay := func(in ledger.DeliveredInput, r resumable.Replay) error {
 		return m.Replayer.ReplayMessage(ctx, q.integration.Services[0].Name, in.CID, account, r)
 	}
-	if q.Inputs.Source == integrations.SourceFile {
+	if q.Inputs.Source == integrationapi.SourceFile {
 		done, err := m.openDoneFolder(ctx, q.integration.Channels[0], inputs)
 		if err != nil {
 			return 0, err
@@ -36,7 +36,7 @@ func (m Manager) Deliver(ctx context.Context, q *Question, account string) (int,
 	}
 	for i, in := range slices.Backward(inputs) {
 		// Only a file outlasts its discard, and a mirror would take it for a complete input.
-		if !in.Done && (q.Inputs.Source != integrations.SourceFile || q.situation.keyed.Mirrors) {
+		if !in.Done && (q.Inputs.Source != integrationapi.SourceFile || q.situation.keyed.Mirrors) {
 			return 0, incomplete(q, "%s has not completed, so older input could overwrite its values; resend it and try again. If it was discarded, %s", nameOf(in), askSender)
 		}
 		switch err := replay(in, resumable.Replay{Run: in.Run, Age: in.Age, Through: q.situation.Through, OnlyKeys: !in.Done}); {

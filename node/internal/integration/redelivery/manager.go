@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/runtime/ledger"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,7 +36,7 @@ type Manager struct {
 
 // Question asks whether an integration delivers input again.
 type Question struct {
-	integrations.UnconfirmedKeys
+	integrationapi.UnconfirmedKeys
 	integration *inventory.Integration
 	situation   situation
 	plan        plan
@@ -44,7 +44,7 @@ type Question struct {
 
 // Questions returns the open question of each integration, by the name of its service. One about inputs precedes one about
 // remembered keys. With an error, it returns those that it could read.
-func (m Manager) Questions(ctx context.Context) (map[string]integrations.UnconfirmedKeys, error) {
+func (m Manager) Questions(ctx context.Context) (map[string]integrationapi.UnconfirmedKeys, error) {
 	byService, keysErr := m.Ledger.Memory().Unconfirmed(ctx)
 	open, err := m.open(ctx)
 	for _, q := range open {
@@ -96,29 +96,29 @@ func (m Manager) open(ctx context.Context) (open []Question, failure error) {
 
 // sourceOf returns the values of [situation.source] and [situation.obstacle].
 func sourceOf(snap *odb.Snapshot, in *inventory.Integration) (source, obstacle string) {
-	source = integrations.SourceMessage
+	source = integrationapi.SourceMessage
 	switch {
 	case len(in.Jobs) > 0:
-		source = integrations.SourceJob
+		source = integrationapi.SourceJob
 	case len(in.Channels) > 0 && in.Channels[0].S.Transport == "file":
-		source = integrations.SourceFile
+		source = integrationapi.SourceFile
 	}
 	repeatsOtherTargets := len(in.Keyed.Names) < len(in.Model.Targets) && in.Model.ChangedStep() == nil
 	lacksContent := func(channel odb.Named[*odb.ChannelSpec]) bool { return !storesInput(snap, channel.S, source) }
 	switch {
-	case source != integrations.SourceMessage && len(in.Jobs)+len(in.Channels) > 1:
-		obstacle = integrations.ManualSources
-	case !in.Keyed.Alone, source == integrations.SourceJob && repeatsOtherTargets: // the run of a job is an ordinary one
-		obstacle = integrations.ManualEffects
+	case source != integrationapi.SourceMessage && len(in.Jobs)+len(in.Channels) > 1:
+		obstacle = integrationapi.ManualSources
+	case !in.Keyed.Alone, source == integrationapi.SourceJob && repeatsOtherTargets: // the run of a job is an ordinary one
+		obstacle = integrationapi.ManualEffects
 	case slices.ContainsFunc(in.Channels, lacksContent):
-		obstacle = integrations.ManualNotStored
+		obstacle = integrationapi.ManualNotStored
 	}
 	return source, obstacle
 }
 
 // storesInput reports whether the done folder or the message log has the input of a channel's successful messages.
 func storesInput(snap *odb.Snapshot, channel *odb.ChannelSpec, source string) bool {
-	if source == integrations.SourceFile {
+	if source == integrationapi.SourceFile {
 		return channel.File.After == "move" && channel.File.Batch == 0
 	}
 	setting := channel.Messages.Content

@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/fingerprint"
 	"signalbox.internal/node/internal/runtime/ledger"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // situation is what decides whether an integration must deliver input again.
@@ -30,7 +30,7 @@ type plan struct {
 }
 
 // isComplete reports whether each input replaces all earlier ones.
-func (s situation) isComplete() bool { return !s.keyed.Retains || s.source == integrations.SourceJob }
+func (s situation) isComplete() bool { return !s.keyed.Retains || s.source == integrationapi.SourceJob }
 
 // differs reports whether a version with these digests gives a target something else than the current one.
 func (s situation) differs(digests []string) bool {
@@ -61,7 +61,7 @@ func (s situation) lacksInputs() bool {
 }
 
 func (s situation) replacesEarlier(in ledger.DeliveredInput) bool {
-	isRunOfOtherVersion := s.source == integrations.SourceJob && !s.isCurrent(in) // a repair starts a new run
+	isRunOfOtherVersion := s.source == integrationapi.SourceJob && !s.isCurrent(in) // a repair starts a new run
 	retainsRows := in.Partial || in.Rejected > 0 && !isRunOfOtherVersion
 	return s.isComplete() && in.Done && !retainsRows
 }
@@ -88,9 +88,9 @@ func (s situation) affected() (reason string, inputs []ledger.DeliveredInput) {
 	case reason != "", len(inputs) == 0:
 		return reason, inputs
 	case slices.ContainsFunc(inputs, ledger.DeliveredInput.LacksRecords):
-		return integrations.AffectedIncomplete, inputs
+		return integrationapi.AffectedIncomplete, inputs
 	}
-	return integrations.AffectedQueued, inputs
+	return integrationapi.AffectedQueued, inputs
 }
 
 // ofOtherVersions counts a version as undone if the current one has preceded it. After any other change, the next input
@@ -98,18 +98,18 @@ func (s situation) affected() (reason string, inputs []ledger.DeliveredInput) {
 func (s situation) ofOtherVersions() (reason string, inputs []ledger.DeliveredInput) {
 	inputs = s.relevant()
 	if first := slices.IndexFunc(s.Inputs, s.isCurrent); first >= 0 {
-		reason, inputs = integrations.AffectedUndone, s.Inputs[max(first, len(s.Inputs)-len(inputs)):]
-	} else if s.source != integrations.SourceMessage {
-		reason, inputs = integrations.AffectedChanged, lastSeries(inputs)
+		reason, inputs = integrationapi.AffectedUndone, s.Inputs[max(first, len(s.Inputs)-len(inputs)):]
+	} else if s.source != integrationapi.SourceMessage {
+		reason, inputs = integrationapi.AffectedChanged, lastSeries(inputs)
 	}
 	oldest := slices.IndexFunc(inputs, func(in ledger.DeliveredInput) bool {
-		return s.hasOtherVersion(in) && (in.Done || reason == integrations.AffectedUndone) // an edit often precedes a resend
+		return s.hasOtherVersion(in) && (in.Done || reason == integrationapi.AffectedUndone) // an edit often precedes a resend
 	})
 	if reason == "" || oldest < 0 {
 		return "", nil
 	}
 	inputs = slices.Clone(inputs[oldest:])
-	if reason == integrations.AffectedChanged || s.isComplete() {
+	if reason == integrationapi.AffectedChanged || s.isComplete() {
 		inputs[0].Omitted = 0
 	}
 	return reason, inputs
@@ -147,18 +147,18 @@ func (s situation) plan() (p plan) {
 	}
 	p.restored = slices.ContainsFunc(p.inputs, s.predatesRestore)
 	isReplaced := s.isComplete() && slices.ContainsFunc(s.relevant(), func(in ledger.DeliveredInput) bool { return in.Done && !s.predatesRestore(in) })
-	if !p.restored && !isReplaced && s.obstacle == "" && s.source != integrations.SourceMessage {
+	if !p.restored && !isReplaced && s.obstacle == "" && s.source != integrationapi.SourceMessage {
 		p.restored, p.inputs = true, slices.DeleteFunc(slices.Clone(s.Inputs), s.predatesRestore)
 	}
 	if p.restored {
-		p.reason = integrations.AffectedRestored
+		p.reason = integrationapi.AffectedRestored
 	}
 	return p
 }
 
 // retainsValues reports whether an input has records that a repair needs, but that were not delivered.
 func (s situation) retainsValues(in ledger.DeliveredInput) bool {
-	needsAllRecords := s.keyed.Mirrors || s.source == integrations.SourceJob
+	needsAllRecords := s.keyed.Mirrors || s.source == integrationapi.SourceJob
 	return in.LacksRecords() || needsAllRecords && in.Rejected > 0 && s.isCurrent(in)
 }
 
@@ -166,39 +166,39 @@ func (s situation) retainsValues(in ledger.DeliveredInput) bool {
 func (s situation) whyManual(p plan) string {
 	has := func(test func(ledger.DeliveredInput) bool) bool { return slices.ContainsFunc(p.inputs, test) }
 	switch {
-	case s.source == integrations.SourceJob && s.obstacle == "":
+	case s.source == integrationapi.SourceJob && s.obstacle == "":
 		return ""
 	case p.restored: // the backup lacks later inputs, their order, corrections and changes of the mapping
-		return integrations.ManualRestored
-	case p.reason == integrations.AffectedIncomplete:
-		return integrations.ManualIncomplete
-	case p.reason == integrations.AffectedQueued:
-		return integrations.ManualQueued
+		return integrationapi.ManualRestored
+	case p.reason == integrationapi.AffectedIncomplete:
+		return integrationapi.ManualIncomplete
+	case p.reason == integrationapi.AffectedQueued:
+		return integrationapi.ManualQueued
 	case s.obstacle != "":
 		return s.obstacle
 	case has(func(in ledger.DeliveredInput) bool { return in.Corrected }):
-		return integrations.ManualCorrected
-	case s.source == integrations.SourceMessage || !s.keyed.Mirrors:
+		return integrationapi.ManualCorrected
+	case s.source == integrationapi.SourceMessage || !s.keyed.Mirrors:
 		return ""
 	case has(func(in ledger.DeliveredInput) bool { return in.Partial }): // a replay of a sample would remove rows
-		return integrations.ManualPartial
+		return integrationapi.ManualPartial
 	case has(func(in ledger.DeliveredInput) bool { return in.Rejected > 0 && s.isCurrent(in) }): // it would reject them again
-		return integrations.ManualIncomplete
+		return integrationapi.ManualIncomplete
 	}
 	return ""
 }
 
-func (s situation) question(p plan) integrations.UnconfirmedKeys {
-	affected := &integrations.AffectedInputs{Source: s.source, Manual: s.whyManual(p), Items: []integrations.AffectedInput{}}
+func (s situation) question(p plan) integrationapi.UnconfirmedKeys {
+	affected := &integrationapi.AffectedInputs{Source: s.source, Manual: s.whyManual(p), Items: []integrationapi.AffectedInput{}}
 	for _, in := range p.inputs {
 		affected.Omitted += in.Omitted
-		item := integrations.AffectedInput{File: in.File, CID: in.CID, At: in.Started, Affected: s.hasOtherVersion(in), Corrected: in.Corrected}
+		item := integrationapi.AffectedInput{File: in.File, CID: in.CID, At: in.Started, Affected: s.hasOtherVersion(in), Corrected: in.Corrected}
 		if s.retainsValues(in) {
 			item.Rejected, item.Failed = in.Rejected, !in.Done
 		}
 		affected.Items = append(affected.Items, item)
 	}
-	q := integrations.UnconfirmedKeys{Reason: p.reason, Since: s.updated, Targets: s.keyed.Names, Inputs: affected}
+	q := integrationapi.UnconfirmedKeys{Reason: p.reason, Since: s.updated, Targets: s.keyed.Names, Inputs: affected}
 	if p.restored {
 		q.Since = s.restoredAt
 	}

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
-	"signalbox.internal/node/wire/signin"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -122,7 +122,7 @@ func (a *Manager) pruneTokens(ctx context.Context, account odb.Account, p identi
 // when the token was issued, are due to be checked again. Such a token can only revoke itself.
 func (a *Manager) checkExternal(c *endpoint.Call, account odb.Account, t odb.Token) error {
 	name := ProviderOf(account)
-	if name == "" || c.Route.ID == signin.SignOut.ID {
+	if name == "" || c.Route.ID == signinapi.SignOut.ID {
 		return nil
 	}
 	p, ok := identity.Find(a.env.Running(), name)

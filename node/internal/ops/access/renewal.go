@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
-	"signalbox.internal/node/wire/signin"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -41,7 +41,7 @@ func (a *Manager) byBearer(c *endpoint.Call, token string) (endpoint.Caller, err
 		return a.byOutageToken(c, token)
 	}
 	who, err := a.byToken(c, security.HashToken(token))
-	if err == nil && isRenewable(token) && a.env.Now().Sub(who.Issued) >= sessionLife && c.Route.ID != signin.SignOut.ID {
+	if err == nil && isRenewable(token) && a.env.Now().Sub(who.Issued) >= sessionLife && c.Route.ID != signinapi.SignOut.ID {
 		c.Server.CountDenied("expired")
 		return endpoint.Caller{}, a.unauthorized(c, "the token is more than 12 hours old; renew it or sign in again")
 	}

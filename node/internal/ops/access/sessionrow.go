@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
-	"signalbox.internal/node/wire/signin"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -172,7 +172,7 @@ func (s *sessions) confirm(x *session) {
 
 // ExplainOutage extends the problem of a sign-in that needs the ODB with the methods that do not.
 func ExplainOutage(c *endpoint.Call, err error, p *api.Problem) {
-	signsIn := slices.Contains([]string{signin.SignIn.ID, signin.StartOIDC.ID, signin.FinishOIDC.ID, signin.RenewSignIn.ID}, c.Route.ID)
+	signsIn := slices.Contains([]string{signinapi.SignIn.ID, signinapi.StartOIDC.ID, signinapi.FinishOIDC.ID, signinapi.RenewSignIn.ID}, c.Route.ID)
 	if signsIn && odb.KindOf(err) == odb.Unavailable && p.Status == http.StatusServiceUnavailable {
 		p.Detail += ". Single sign-on, renewal, recovery codes and enrollment need the ODB; sign in to a local account with its password and, if it has one, its authenticator app"
 	}

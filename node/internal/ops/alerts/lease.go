@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -22,15 +22,15 @@ func (m *Manager) holdLease(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
 	m.released = false
-	l, err := record.AlertLease.Read(ctx, m.cfg.ODB)
+	l, err := smallstate.AlertLease.Read(ctx, m.cfg.ODB)
 	switch {
 	case err != nil:
 	case l.Left == 0:
-		l, err = record.AlertLease.Take(ctx, m.cfg.ODB, m.cfg.ID+" "+odb.NewID(), leaseTTL)
+		l, err = smallstate.AlertLease.Take(ctx, m.cfg.ODB, m.cfg.ID+" "+odb.NewID(), leaseTTL)
 	case m.owns(l):
 		l, err = m.cfg.ODB.RenewLease(ctx, l, leaseTTL)
 	default:
-		err = odb.Errorf(odb.Conflict, "take lease", record.AlertLease.Name(), "%s holds it", l.Holder)
+		err = odb.Errorf(odb.Conflict, "take lease", smallstate.AlertLease.Name(), "%s holds it", l.Holder)
 	}
 	m.lease, m.renewed = l, now
 	if err != nil {
@@ -53,7 +53,7 @@ func (m *Manager) releaseLease(ctx context.Context) {
 	m.lease = odb.Lease{}
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience/2)
 	defer cancel()
-	l, err := record.AlertLease.Read(ctx, m.cfg.ODB)
+	l, err := smallstate.AlertLease.Read(ctx, m.cfg.ODB)
 	if err == nil && l.Left > 0 && m.owns(l) {
 		err = m.cfg.ODB.ReleaseLease(ctx, l)
 	}

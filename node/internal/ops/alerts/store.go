@@ -13,7 +13,7 @@ import (
 	"io"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -64,12 +64,12 @@ func unpack(data []byte) (*state, error) {
 	return s, nil
 }
 
-var stateRecord = record.AlertState.WithTimeout(markTimeout)
+var stateRecord = smallstate.AlertState.WithTimeout(markTimeout)
 
 // store reads and writes the state in the ODB. It is not safe for concurrent use.
 type store struct {
 	marks odb.Marks
-	head  record.Head // as last read or written
+	head  smallstate.Head // as last read or written
 }
 
 // load returns the stored state, or nil if it has not changed since the last load or save. After
@@ -77,8 +77,8 @@ type store struct {
 func (s *store) load(ctx context.Context) (*state, error) {
 	h, stored, err := stateRecord.ReadHead(ctx, s.marks)
 	switch {
-	case record.IsDamaged(err):
-		s.head = record.Head{}
+	case smallstate.IsDamaged(err):
+		s.head = smallstate.Head{}
 		return nil, fmt.Errorf("%w: %w", errDamaged, err)
 	case err != nil:
 		return nil, err

@@ -16,7 +16,7 @@ import (
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/platform/instant"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )
@@ -195,7 +195,7 @@ func (m *Manager) underLease(ctx context.Context, r request) (done bool) {
 	giveUp := time.AfterFunc(leaseWait, cancel)
 	defer giveUp.Stop()
 	_ = lease.New(lease.Config{ // Run returns no error
-		Store: m.cfg.Store, Name: record.BackupLease.Name(), Holder: m.cfg.Node, TTL: leaseTTL, Log: m.cfg.Log,
+		Store: m.cfg.Store, Name: smallstate.BackupLease.Name(), Holder: m.cfg.Node, TTL: leaseTTL, Log: m.cfg.Log,
 		Work: func(ctx context.Context, held *lease.Held) {
 			defer cancel()
 			if giveUp.Stop() && m.memory.TryLock() {

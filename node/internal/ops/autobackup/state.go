@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -50,7 +50,7 @@ type schedule struct {
 	paused bool
 }
 
-func markOf(id string) record.Mark { return record.BackupSchedule.For(strings.ToLower(id)) }
+func markOf(id string) smallstate.Mark { return smallstate.BackupSchedule.For(strings.ToLower(id)) }
 
 // load reads the state of definitions. A run whose lease has expired is returned as a failure.
 func load(ctx context.Context, store StateReader, defs ...odb.Named[*odb.BackupSpec]) ([]schedule, error) {
@@ -61,7 +61,7 @@ func load(ctx context.Context, store StateReader, defs ...odb.Named[*odb.BackupS
 	if err != nil {
 		return nil, err
 	}
-	lease, err := record.BackupLease.Read(ctx, store) // before the states, so that a run that has just finished does not look interrupted
+	lease, err := smallstate.BackupLease.Read(ctx, store) // before the states, so that a run that has just finished does not look interrupted
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func load(ctx context.Context, store StateReader, defs ...odb.Named[*odb.BackupS
 		s := schedule{Named: def}
 		found, err := markOf(def.ID).Load(ctx, store, &s.state)
 		switch {
-		case record.IsDamaged(err):
+		case smallstate.IsDamaged(err):
 			return nil, fmt.Errorf("read the state of backup schedule %s: %w", def.Name, err)
 		case err != nil:
 			return nil, err
@@ -162,14 +162,14 @@ func Schedules(ctx context.Context, store StateReader, snap *odb.Snapshot, now t
 
 // RestoreID identifies the latest restore of an ODB; it is empty if there was none.
 func RestoreID(ctx context.Context, store StateReader) (string, error) {
-	id, err := record.RestoreID.Read(ctx, store)
+	id, err := smallstate.RestoreID.Read(ctx, store)
 	return id.Value, err
 }
 
 // PauseAll pauses the schedules of an ODB that has just been restored, including deleted ones that
 // a rollback could bring back. A test copy would otherwise delete the original cluster's files.
 func PauseAll(ctx context.Context, store odb.Store) error {
-	if err := record.RestoreID.Write(ctx, store, odb.NewID()); err != nil {
+	if err := smallstate.RestoreID.Write(ctx, store, odb.NewID()); err != nil {
 		return fmt.Errorf("pause the backup schedules: %w", err)
 	}
 	snap, _ := store.Load(ctx) //nolint:errcheck // an unreadable configuration runs no schedule, and must not prevent a restore

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 )
 
 // unknownCount is the backlog of a channel that is not running, or of which a node does not respond.

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/backlog"
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/odb"
@@ -47,7 +47,7 @@ func (w *Writer) Commit(c *endpoint.Call, reason string, changes []odb.Change) (
 }
 
 func (w *Writer) commitJournaled(c *endpoint.Call, reason string, changes []odb.Change, write *odb.JournalWrite) (odb.Revision, error) {
-	if err := deployment.MayCommit(c, changes); err != nil {
+	if err := deployplan.MayCommit(c, changes); err != nil {
 		return odb.Revision{}, err
 	}
 	if err := w.MayChangeProtected(c, changes); err != nil {

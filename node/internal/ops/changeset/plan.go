@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/traffic/topics"
@@ -119,7 +119,7 @@ type Plan struct {
 
 // PlanWithCode plans documents with compiled packages, and makes every check of the commit that
 // needs no write.
-func (w *Writer) PlanWithCode(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest, code deployment.Code) (p Plan, err error) {
+func (w *Writer) PlanWithCode(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest, code deployplan.Code) (p Plan, err error) {
 	parsed, err := w.ParseFiles(c, in.Documents, len(code))
 	if err != nil {
 		return p, err
@@ -131,7 +131,7 @@ func (w *Writer) PlanWithCode(c *endpoint.Call, snap *odb.Snapshot, in api.PlanR
 	p.Fields = w.Warnings.Plan(snap, docs, p.Planned, code.Inputs())
 	p.Warnings = specwarnings.Texts(p.Fields)
 	changes := odb.Changes(p.Planned)
-	if err := cmp.Or(deployment.MayCommit(c, changes), w.Tools.Check(c.Context(), snap, changes, code.Specs())); err != nil {
+	if err := cmp.Or(deployplan.MayCommit(c, changes), w.Tools.Check(c.Context(), snap, changes, code.Specs())); err != nil {
 		return p, err
 	}
 	p.Input = merge.Input{Target: snap, Packages: code.Packages(), FromFolder: in.FromFolder, Matches: topics.Matches}

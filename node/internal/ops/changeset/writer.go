@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/backlog"
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/storage/adoption"
@@ -31,7 +31,7 @@ type Writer struct {
 	// Problems returns the definitions that the node could not activate.
 	Problems func() []odb.Problem
 
-	Code     deployment.Planner
+	Code     deployplan.Planner
 	Backlog  backlog.Checker
 	Warnings specwarnings.Checker
 	Tools    mcp.Checker

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/connector/modbus"
-	"signalbox.internal/node/internal/connector/readings"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/service"
 )

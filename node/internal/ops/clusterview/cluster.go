@@ -16,8 +16,8 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/certificates"
 	"signalbox.internal/node/internal/telemetry/accesslog"
-	"signalbox.internal/node/internal/telemetry/history"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/telemetry/timeseries"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/odb"
 )
@@ -75,7 +75,7 @@ type Config struct {
 	Store      Store
 	ODB        ODB
 	Recorder   *stats.Recorder
-	Figures    *history.Archive
+	Figures    *timeseries.Archive
 	Outgoings  Outgoings
 	Consumers  func() []api.ChannelStatus // of this node
 	Balancer   Balancing

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/traffic/consumer"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/telemetry/history"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/telemetry/timeseries"
 )
 
 // times is a length of time, as nodes ask each other for it.
@@ -21,8 +21,8 @@ type times struct {
 
 // unwritten is what a node counted and Redis may not have.
 type unwritten struct {
-	Minutes []history.Minute `json:"minutes"`
-	Lost    history.Lost     `json:"lost"`
+	Minutes []timeseries.Minute `json:"minutes"`
+	Lost    timeseries.Lost     `json:"lost"`
 }
 
 func (c *Cluster) ownUnwritten(_ context.Context, t times) (out unwritten, err error) {
@@ -38,7 +38,7 @@ func (c *Cluster) Figures(ctx context.Context, q api.FiguresQuery) (api.FiguresR
 		return own
 	})
 	scope := stats.Scope(q.Scope)
-	ask := history.Query{Key: stats.Key{Scope: scope, Name: q.Name}, From: q.From, To: q.To, Points: q.Points, Compare: q.Compare}
+	ask := timeseries.Query{Key: stats.Key{Scope: scope, Name: q.Name}, From: q.From, To: q.To, Points: q.Points, Compare: q.Compare}
 	var notes []string
 	if len(coverage.Missing) > 0 {
 		notes = append(notes, fmt.Sprintf("the last minute is missing for %s: no response, or an older release", strings.Join(coverage.Missing, ", ")))
@@ -53,7 +53,7 @@ func (c *Cluster) Figures(ctx context.Context, q api.FiguresQuery) (api.FiguresR
 }
 
 // shown is a range as the API shows it.
-func shown(r history.Range, q api.FiguresQuery, notes []string) api.FiguresRange {
+func shown(r timeseries.Range, q api.FiguresQuery, notes []string) api.FiguresRange {
 	scope := stats.Scope(q.Scope)
 	out := api.FiguresRange{
 		Scope: q.Scope, From: r.From.UTC(), To: r.To.UTC(), Warning: strings.Join(append(notes, r.Notes...), "; "),
@@ -105,7 +105,7 @@ func firstBy(by string, a, b api.RangeFigures) int {
 	}
 }
 
-func rangeFigures(name string, scope stats.Scope, c stats.Counts, of history.Range) api.RangeFigures {
+func rangeFigures(name string, scope stats.Scope, c stats.Counts, of timeseries.Range) api.RangeFigures {
 	at := c.Quantiles(0.5, 0.9, 0.95, 0.99, 0.999)
 	return api.RangeFigures{
 		Name: name, Count: c.Count, Failed: c.Failed(scope), Refused: c.Refused, InFlight: c.InFlight,

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/odb"

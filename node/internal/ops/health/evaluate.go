@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -37,7 +37,7 @@ type evaluation struct {
 	ledger     ledgerFacts
 	group      *api.ODBGroup
 	comparison *api.ODBComparison
-	renewals   []renewals.Renewal
+	renewals   []acmeapi.Renewal
 	unresolved []messagelog.Count
 	counted    api.Coverage // of unresolved
 

@@ -7,18 +7,18 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb/textlimit"
 )
 
 // Inputs reports the integrations whose input lacks expected fields.
 type Inputs interface {
 	// Changes returns them by service.
-	Changes(ctx context.Context) (map[string]integrations.ChangedInput, error)
+	Changes(ctx context.Context) (map[string]integrationapi.ChangedInput, error)
 }
 
 type inputFacts struct {
-	byService  map[string]integrations.ChangedInput
+	byService  map[string]integrationapi.ChangedInput
 	unreadable bool
 }
 

@@ -18,7 +18,7 @@ import (
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 	"signalbox.internal/odb"
 )
 
@@ -37,7 +37,7 @@ type Config struct {
 	Demo    bool   // the node runs the demo, which needs no backup
 
 	Credentials odb.Cursors // holds the security events of accounts, and the backlogs of removed nodes
-	Outcomes    *outcomes.Ledger
+	Outcomes    *outcomes.Store
 	Inputs      Inputs
 	KeyCounts   func(context.Context) (map[string]int, error) // that integrations remember, by service
 	Workflows   Workflows
@@ -58,7 +58,7 @@ type Config struct {
 	Topics     *topics.Manager
 	Messages   *messagelog.Log
 	Traffic    Certificates
-	Renewals   func() []renewals.Renewal // of the automatic certificates, without I/O
+	Renewals   func() []acmeapi.Renewal // of the automatic certificates, without I/O
 	Control    func() *tls.Certificate
 	Authority  func() *x509.Certificate
 	Deliveries func() []Delivery                              // the latest of each notifier on this node

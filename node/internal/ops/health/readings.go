@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/traffic/consumer"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/peering/member"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +18,7 @@ const (
 	removedEvery = time.Minute
 )
 
-var removedBuffers = record.Record[[]removedBuffer]{Cursor: record.RemovedBuffers, Key: "all"}
+var removedBuffers = smallstate.Record[[]removedBuffer]{Cursor: smallstate.RemovedBuffers, Key: "all"}
 
 // removedBuffer is a backlog of readings that has left the cluster with its node, or a gap that
 // the node had reported. One without a channel only shows that the removal was recorded.
@@ -147,7 +147,7 @@ func (e *evaluation) absentGaps() []removedBuffer {
 func (m *Monitor) storeRemovedBuffers(ctx context.Context, leases odb.Leases, nodeID string, buffers []removedBuffer) error {
 	ctx, cancel := context.WithTimeout(ctx, removalTimeout)
 	defer cancel()
-	lock := record.Lock{Lease: record.RemovedBuffersLease, Store: leases, TTL: removalTimeout, Retry: record.RetryEvery(50 * time.Millisecond)}
+	lock := smallstate.Lock{Lease: smallstate.RemovedBuffersLease, Store: leases, TTL: removalTimeout, Retry: smallstate.RetryEvery(50 * time.Millisecond)}
 	return removedBuffers.Update(ctx, m.cfg.Credentials, lock, func(all []removedBuffer) []removedBuffer {
 		all = slices.DeleteFunc(all, func(b removedBuffer) bool { return b.NodeID == nodeID || b.expired(m.cfg.Now()) })
 		return append(all, buffers...)
@@ -175,6 +175,6 @@ func (l *ledger) readRemovedBuffers(ctx context.Context, cfg *Config, snap *odb.
 	if err != nil {
 		return // the next evaluation reads the rest
 	}
-	restored, _ := record.RestoredBackup.Read(ctx, cfg.Store) //nolint:errcheck // without it, a gap starts earlier
+	restored, _ := smallstate.RestoredBackup.Read(ctx, cfg.Store) //nolint:errcheck // without it, a gap starts earlier
 	l.removed, l.removedAt = slices.Concat(all, unrecordedBuffers(snap, l.edits, members, all, restored)), time.Now()
 }

@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb/backoff"
 )
@@ -33,7 +33,7 @@ func (k *Rotator) finishRotation(ctx context.Context, r api.Rotation) (api.Rotat
 		return r, err
 	}
 	r.Finished = true
-	return r, record.KeyRotation.Write(ctx, k.Changes.Env.Store, rotationDone+r.Key)
+	return r, smallstate.KeyRotation.Write(ctx, k.Changes.Env.Store, rotationDone+r.Key)
 }
 
 // checkMessageKeys returns a conflict if deleting all keys but the primary would lose messages.

@@ -9,8 +9,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -66,7 +66,7 @@ func (k *Rotator) rotationKey(c *endpoint.Call, asked string) (string, error) {
 	if asked != "" && asked != primary {
 		return "", endpoint.Reject(http.StatusConflict, api.CodeConflict, "that key is no longer the primary: another rotation has started")
 	}
-	mark, err := record.KeyRotation.Read(c.Context(), k.Changes.Env.Store)
+	mark, err := smallstate.KeyRotation.Read(c.Context(), k.Changes.Env.Store)
 	if err != nil {
 		return "", err
 	}
@@ -81,7 +81,7 @@ func (k *Rotator) rotationKey(c *endpoint.Call, asked string) (string, error) {
 	if err := k.Messages.Supersede(c.Context(), key, primary); err != nil {
 		return "", err
 	}
-	return key, record.KeyRotation.Write(c.Context(), k.Changes.Env.Store, rotationBegun+key)
+	return key, smallstate.KeyRotation.Write(c.Context(), k.Changes.Env.Store, rotationBegun+key)
 }
 
 // part is one part of a rotation: how far it is, and what comes next.

@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/durable"
 )
 
@@ -60,6 +60,6 @@ type Factors interface {
 
 // InProgress reports whether a rotation has started and not finished. It returns false if the ODB is unavailable.
 func (k *Rotator) InProgress(ctx context.Context) bool {
-	mark, err := record.KeyRotation.Read(ctx, k.Changes.Env.Store)
+	mark, err := smallstate.KeyRotation.Read(ctx, k.Changes.Env.Store)
 	return err == nil && strings.HasPrefix(mark.Value, rotationBegun)
 }

@@ -9,9 +9,9 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 	"signalbox.internal/odb/textlimit"
@@ -42,7 +42,7 @@ func (r *Replacement) carryOn(ctx context.Context) {
 	waiting, over := context.WithCancel(ctx)
 	defer over()
 	keeper := lease.New(lease.Config{
-		Store: r.cfg.Store, Name: record.KeyReplacementLease.Name(), Holder: r.cfg.Node, Succeeds: true, Log: r.cfg.Log,
+		Store: r.cfg.Store, Name: smallstate.KeyReplacementLease.Name(), Holder: r.cfg.Node, Succeeds: true, Log: r.cfg.Log,
 		Wants: func(time.Duration) bool { return r.cfg.Active() },
 		Work: func(held context.Context, h *lease.Held) {
 			if r.drive(odb.WithFence(held, h.Lease()), ctx) {

@@ -11,8 +11,8 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb"
@@ -224,14 +224,14 @@ func (r *Replacement) draw(now *api.KeyReplacement) error {
 
 func (r *Replacement) load(ctx context.Context) (api.KeyReplacement, error) {
 	now := api.KeyReplacement{State: api.ReplacementNone}
-	if _, err := record.KeyReplacement.Load(ctx, r.cfg.Store, &now); err != nil {
+	if _, err := smallstate.KeyReplacement.Load(ctx, r.cfg.Store, &now); err != nil {
 		return now, fmt.Errorf("read key replacement state: %w", err)
 	}
 	return now, nil
 }
 
 func (r *Replacement) save(ctx context.Context, now api.KeyReplacement) error {
-	return record.KeyReplacement.Save(ctx, r.cfg.Store, now)
+	return smallstate.KeyReplacement.Save(ctx, r.cfg.Store, now)
 }
 
 // lookNow has Run look now.

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/wire/mailboxes"
+	"signalbox.internal/node/wire/mailboxapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,7 +36,7 @@ type server struct {
 
 func providerNamed(name string) (provider, bool) {
 	switch name {
-	case mailboxes.Microsoft:
+	case mailboxapi.Microsoft:
 		// Without prompt=consent, which fails where only an administrator may consent.
 		return provider{
 			authorizationURL: "https://login.microsoftonline.com/TENANT/oauth2/v2.0/authorize",
@@ -45,7 +45,7 @@ func providerNamed(name string) (provider, bool) {
 			smtp:             server{"smtp.office365.com", 587, odb.TLSStart, []string{"https://outlook.office.com/SMTP.Send"}},
 			imap:             server{"outlook.office365.com", 993, odb.TLSRequired, []string{"https://outlook.office.com/IMAP.AccessAsUser.All"}},
 		}, true
-	case mailboxes.Google:
+	case mailboxapi.Google:
 		// Google issues a refresh token only for offline access, and only when it shows the consent screen.
 		return provider{
 			authorizationURL: "https://accounts.google.com/o/oauth2/v2/auth",
@@ -69,12 +69,12 @@ type object = map[string]any
 
 // Definitions returns the security definition of a mailbox, and the connections that use it. The error has
 // faults that point into in.
-func Definitions(in mailboxes.Mailbox) (security Definition, connections []Definition, err error) {
+func Definitions(in mailboxapi.Mailbox) (security Definition, connections []Definition, err error) {
 	in = trimmed(in)
 	p, known := providerNamed(in.Provider)
 	faults := check(in)
 	if !known {
-		faults.Add("/provider", "must be %s or %s, got %.50q", mailboxes.Microsoft, mailboxes.Google, in.Provider)
+		faults.Add("/provider", "must be %s or %s, got %.50q", mailboxapi.Microsoft, mailboxapi.Google, in.Provider)
 	}
 	if in.Send {
 		p.scopes = append(p.scopes, p.smtp.scopes...)
@@ -92,7 +92,7 @@ func Definitions(in mailboxes.Mailbox) (security Definition, connections []Defin
 }
 
 // trimmed removes the spaces that are easily copied with a value.
-func trimmed(in mailboxes.Mailbox) mailboxes.Mailbox {
+func trimmed(in mailboxapi.Mailbox) mailboxapi.Mailbox {
 	for _, text := range []*string{&in.Address, &in.Tenant, &in.ClientID, &in.ClientSecret, &in.AuthorizationURL, &in.TokenURL, &in.SMTPServer, &in.IMAPServer, &in.ProxyURL} {
 		*text = strings.TrimSpace(*text)
 	}
@@ -102,14 +102,14 @@ func trimmed(in mailboxes.Mailbox) mailboxes.Mailbox {
 
 var tenantPattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]*$`)
 
-func check(in mailboxes.Mailbox) (faults odb.Faults) {
+func check(in mailboxapi.Mailbox) (faults odb.Faults) {
 	if err := cmp.Or(odb.CheckName(in.Name), odb.CheckName(in.Name+"-smtp")); err != nil {
 		faults.Add("/name", "%v", err)
 	}
 	if parsed, err := mail.ParseAddress(in.Address); err != nil || parsed.Address != in.Address {
 		faults.Add("/address", "must be a mail address such as orders@example.com, got %.100q", in.Address)
 	}
-	needsTenant := in.Provider == mailboxes.Microsoft && (in.AuthorizationURL == "" || in.TokenURL == "")
+	needsTenant := in.Provider == mailboxapi.Microsoft && (in.AuthorizationURL == "" || in.TokenURL == "")
 	if needsTenant && !tenantPattern.MatchString(in.Tenant) {
 		faults.Add("/tenant", "must be the directory (tenant) ID, or a domain such as example.onmicrosoft.com")
 	}
@@ -140,7 +140,7 @@ func (s server) replaced(address, pointer string, faults *odb.Faults) server {
 	return s
 }
 
-func securitySpec(in mailboxes.Mailbox, p provider) object {
+func securitySpec(in mailboxapi.Mailbox, p provider) object {
 	params := map[string]string{"login_hint": in.Address}
 	maps.Copy(params, p.params)
 	if len(in.Scopes) > 0 {
@@ -170,7 +170,7 @@ func secretOf(text string) any {
 	return text
 }
 
-func connectionSpec(in mailboxes.Mailbox, s server) object {
+func connectionSpec(in mailboxapi.Mailbox, s server) object {
 	tls := object{"mode": cmp.Or(in.TLSMode, s.tlsMode)}
 	if in.TLSMode != odb.TLSNone {
 		tls["ca"] = in.CA
@@ -191,7 +191,7 @@ func definition(kind, name, typ string, spec object) Definition {
 	return Definition{Kind: kind, Name: name, Type: typ, Spec: text}
 }
 
-// InputPointer returns the field of [mailboxes.Mailbox] from which a field of d comes, or "".
+// InputPointer returns the field of [mailboxapi.Mailbox] from which a field of d comes, or "".
 func (d Definition) InputPointer(pointer string) string {
 	for from, to := range map[string]string{
 		"/consent/url": "/authorization_url", "/token_url": "/token_url", "/scopes": "/scopes",

@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"signalbox.internal/node/internal/ops/mailbox"
-	"signalbox.internal/node/wire/mailboxes"
+	"signalbox.internal/node/wire/mailboxapi"
 	"signalbox.internal/odb"
 )
 
-func valid(provider string) mailboxes.Mailbox {
-	return mailboxes.Mailbox{
+func valid(provider string) mailboxapi.Mailbox {
+	return mailboxapi.Mailbox{
 		Provider: provider, Name: "office", Address: " ann@example.com ", Tenant: "example.com", ClientID: "app", ClientSecret: "env:SECRET", Send: true, Receive: true,
 	}
 }
@@ -31,12 +31,12 @@ func describe(t *testing.T, d mailbox.Definition) string {
 
 func TestPresets(t *testing.T) {
 	for provider, want := range map[string]string{
-		mailboxes.Microsoft: "https://login.microsoftonline.com/example.com/oauth2/v2.0/authorize map[login_hint:ann@example.com] " +
+		mailboxapi.Microsoft: "https://login.microsoftonline.com/example.com/oauth2/v2.0/authorize map[login_hint:ann@example.com] " +
 			"https://login.microsoftonline.com/example.com/oauth2/v2.0/token " +
 			"[offline_access https://outlook.office.com/SMTP.Send https://outlook.office.com/IMAP.AccessAsUser.All] env:SECRET\n" +
 			"office-smtp smtp.office365.com 587 starttls ann@example.com 5m 10m\n" +
 			"office-imap outlook.office365.com 993 required ann@example.com 5m 0s\n",
-		mailboxes.Google: "https://accounts.google.com/o/oauth2/v2/auth map[access_type:offline login_hint:ann@example.com prompt:consent] " +
+		mailboxapi.Google: "https://accounts.google.com/o/oauth2/v2/auth map[access_type:offline login_hint:ann@example.com prompt:consent] " +
 			"https://oauth2.googleapis.com/token [https://mail.google.com/] env:SECRET\n" +
 			"office-smtp smtp.gmail.com 465 required ann@example.com 5m 10m\n" +
 			"office-imap imap.gmail.com 993 required ann@example.com 5m 0s\n",
@@ -52,16 +52,16 @@ func TestPresets(t *testing.T) {
 }
 
 func TestInvalidInput(t *testing.T) {
-	for pointer, change := range map[string]func(*mailboxes.Mailbox){
-		"/provider":      func(m *mailboxes.Mailbox) { m.Provider = "other" },
-		"/name":          func(m *mailboxes.Mailbox) { m.Name = "" },
-		"/address":       func(m *mailboxes.Mailbox) { m.Address = "Ann <ann@example.com>" },
-		"/tenant":        func(m *mailboxes.Mailbox) { m.Tenant = "a/b" },
-		"/client_secret": func(m *mailboxes.Mailbox) { m.ClientSecret = " " },
-		"/send":          func(m *mailboxes.Mailbox) { m.Send, m.Receive = false, false },
-		"/imap_server":   func(m *mailboxes.Mailbox) { m.IMAPServer = "host:99999" },
+	for pointer, change := range map[string]func(*mailboxapi.Mailbox){
+		"/provider":      func(m *mailboxapi.Mailbox) { m.Provider = "other" },
+		"/name":          func(m *mailboxapi.Mailbox) { m.Name = "" },
+		"/address":       func(m *mailboxapi.Mailbox) { m.Address = "Ann <ann@example.com>" },
+		"/tenant":        func(m *mailboxapi.Mailbox) { m.Tenant = "a/b" },
+		"/client_secret": func(m *mailboxapi.Mailbox) { m.ClientSecret = " " },
+		"/send":          func(m *mailboxapi.Mailbox) { m.Send, m.Receive = false, false },
+		"/imap_server":   func(m *mailboxapi.Mailbox) { m.IMAPServer = "host:99999" },
 	} {
-		in := valid(mailboxes.Microsoft)
+		in := valid(mailboxapi.Microsoft)
 		change(&in)
 		if _, _, err := mailbox.Definitions(in); err == nil || !strings.Contains(err.Error(), pointer+":") {
 			t.Errorf("got %v, want a fault at %s", err, pointer)

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -37,11 +37,11 @@ type journalRecord struct {
 type Journal struct{ records []journalRecord }
 
 // CursorReader reads decrypted cursors.
-type CursorReader = record.CursorReader
+type CursorReader = smallstate.CursorReader
 
 // ReadJournal reads the whole journal in one transaction.
 func ReadJournal(ctx context.Context, store CursorReader) (Journal, error) {
-	entries, err := record.Origins.Page(ctx, store, "", math.MaxInt32)
+	entries, err := smallstate.Origins.Page(ctx, store, "", math.MaxInt32)
 	if err != nil {
 		return Journal{}, fmt.Errorf("read the record of promotions: %w", err)
 	}
@@ -173,7 +173,7 @@ func (j Journal) Write(next merge.Origins, revision int64, revises bool, history
 	if revises {
 		r.Revision++
 	}
-	w := &odb.JournalWrite{Cursor: record.Origins.Name(), Revision: revision}
+	w := &odb.JournalWrite{Cursor: smallstate.Origins.Name(), Revision: revision}
 	var expired []journalRecord
 	for _, old := range j.records {
 		r.number, w.Last = old.number+1, old.keys[len(old.keys)-1]

@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -142,8 +142,8 @@ func (s *Scope) idlePackages(hasPassed func(keys []string) bool) (details []stri
 
 // conclude sets the result from the most serious reason that has details.
 func conclude(out api.CallVerification, details map[string][]string) api.CallVerification {
-	failures := []string{api.ReasonCallsFailed, promotions.ReasonRunsFailed, promotions.ReasonRecordsRejected, api.ReasonEarlierFailure}
-	others := []string{api.ReasonNothingToCount, api.ReasonIncomplete, promotions.ReasonRunsUnfinished, api.ReasonSilent, api.ReasonNoCalls, api.ReasonEarlierUnverified}
+	failures := []string{api.ReasonCallsFailed, promotionapi.ReasonRunsFailed, promotionapi.ReasonRecordsRejected, api.ReasonEarlierFailure}
+	others := []string{api.ReasonNothingToCount, api.ReasonIncomplete, promotionapi.ReasonRunsUnfinished, api.ReasonSilent, api.ReasonNoCalls, api.ReasonEarlierUnverified}
 	for i, reason := range slices.Concat(failures, others) {
 		if len(details[reason]) > 0 {
 			out.Result, out.Reason, out.Detail = api.NotVerified, reason, strings.Join(details[reason], "; ")
@@ -154,7 +154,7 @@ func conclude(out api.CallVerification, details map[string][]string) api.CallVer
 		}
 	}
 	if isFailure(out.Reason) { // one failure must not hide another
-		out.Detail = strings.Join(slices.Concat(details[api.ReasonCallsFailed], details[promotions.ReasonRunsFailed], details[promotions.ReasonRecordsRejected]), "; ")
+		out.Detail = strings.Join(slices.Concat(details[api.ReasonCallsFailed], details[promotionapi.ReasonRunsFailed], details[promotionapi.ReasonRecordsRejected]), "; ")
 	}
 	return out
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -51,7 +51,7 @@ func callsToOutweigh(c api.CallOutcomes) int64 {
 
 // ReadVerifications reads the record; a cluster without one has the zero value.
 func ReadVerifications(ctx context.Context, store CursorReader) (v Verifications, err error) {
-	entries, err := record.Verifications.Page(ctx, store, "", 1)
+	entries, err := smallstate.Verifications.Page(ctx, store, "", 1)
 	if err == nil && len(entries) > 0 {
 		v.stored = entries[0]
 		err = json.Unmarshal(v.stored.Value, &v)
@@ -70,7 +70,7 @@ func (v *Verifications) Write(revision int64) *odb.JournalWrite {
 		return nil
 	}
 	number, _ := strconv.ParseInt(v.stored.Key, 10, 64) //nolint:errcheck // 0 before the first write
-	w := &odb.JournalWrite{Cursor: record.Verifications.Name(), Revision: revision, Last: v.stored.Key, Insert: []odb.CursorEntry{{Key: fmt.Sprintf("%012d", number+1), Value: value}}}
+	w := &odb.JournalWrite{Cursor: smallstate.Verifications.Name(), Revision: revision, Last: v.stored.Key, Insert: []odb.CursorEntry{{Key: fmt.Sprintf("%012d", number+1), Value: value}}}
 	if w.Last != "" {
 		w.Delete = []string{w.Last}
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -27,7 +27,7 @@ type Runs struct {
 // IsWork reports whether a key names a workflow or an integration.
 func IsWork(key string) bool {
 	kind, _, _ := strings.Cut(key, "/")
-	return kind == promotions.KindWorkflow || kind == promotions.KindIntegration
+	return kind == promotionapi.KindWorkflow || kind == promotionapi.KindIntegration
 }
 
 // workAmong returns the keys that name workflows or integrations.
@@ -96,16 +96,16 @@ func (s *Scope) WorkBaseline(key string, count func(start, end time.Time) (api.C
 // judgeWork returns the result of a workflow or an integration, and its reason unless it merely lacks a success.
 func judgeWork(item api.VerifiedCalls, runs Runs) (result, reason string) {
 	switch {
-	case item.Kind == promotions.KindIntegration && hasRegressed(item.Before, item.After):
-		return api.VerificationFailed, promotions.ReasonRecordsRejected
+	case item.Kind == promotionapi.KindIntegration && hasRegressed(item.Before, item.After):
+		return api.VerificationFailed, promotionapi.ReasonRecordsRejected
 	case hasRegressed(item.Before, item.After):
-		return api.VerificationFailed, promotions.ReasonRunsFailed
+		return api.VerificationFailed, promotionapi.ReasonRunsFailed
 	}
 	worst := item.After
 	worst.Failed += runs.Retrying
 	switch {
 	case hasRegressed(item.Before, worst), item.After.Succeeded == 0 && runs.Running > 0:
-		return api.NotVerified, promotions.ReasonRunsUnfinished
+		return api.NotVerified, promotionapi.ReasonRunsUnfinished
 	case item.After.Succeeded == 0:
 		return api.NotVerified, ""
 	}
@@ -116,12 +116,12 @@ func judgeWork(item api.VerifiedCalls, runs Runs) (result, reason string) {
 func describeWork(item api.VerifiedCalls, runs Runs) string {
 	key, before, after := item.Kind+"/"+item.Name, item.Before, item.After
 	switch item.Reason {
-	case promotions.ReasonRecordsRejected:
+	case promotionapi.ReasonRecordsRejected:
 		return fmt.Sprintf("%s: %d of %d records were rejected, compared with %d of %d before", key, after.Rejected, total(after), before.Rejected, total(before))
-	case promotions.ReasonRunsFailed:
+	case promotionapi.ReasonRunsFailed:
 		return fmt.Sprintf("%s: of %d runs, %d were parked and %d failed%s, compared with %d and %d of %d before",
 			key, total(after), after.Failed, after.Rejected, runs.examples(), before.Failed, before.Rejected, total(before))
-	case promotions.ReasonRunsUnfinished:
+	case promotionapi.ReasonRunsUnfinished:
 		return fmt.Sprintf("%s: %d runs have no outcome yet, of which %d are retrying or undoing a step", key, runs.Running, runs.Retrying)
 	}
 	return ""
@@ -141,9 +141,9 @@ func (r Runs) examples() string {
 // unitOf returns what the outcomes of a kind count.
 func unitOf(kind string) string {
 	switch kind {
-	case promotions.KindWorkflow:
+	case promotionapi.KindWorkflow:
 		return "runs"
-	case promotions.KindIntegration:
+	case promotionapi.KindIntegration:
 		return "records"
 	}
 	return "calls"
@@ -151,7 +151,7 @@ func unitOf(kind string) string {
 
 // isFailure reports whether a reason means that an item failed in this verification.
 func isFailure(reason string) bool {
-	return reason == api.ReasonCallsFailed || reason == promotions.ReasonRunsFailed || reason == promotions.ReasonRecordsRejected
+	return reason == api.ReasonCallsFailed || reason == promotionapi.ReasonRunsFailed || reason == promotionapi.ReasonRecordsRejected
 }
 
 // unprovenWork describes the workflows and integrations whose outcomes include no success.

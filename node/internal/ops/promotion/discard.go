@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/traffic/topics"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,7 +19,7 @@ import (
 const maxPromotedVersions = 10
 
 // Discard returns one definition or package to its promoted state, in a new revision.
-func (m *Manager) Discard(c *endpoint.Call, in promotions.DiscardRequest) (api.Merge, error) {
+func (m *Manager) Discard(c *endpoint.Call, in promotionapi.DiscardRequest) (api.Merge, error) {
 	reason, err := c.Reason(in.Reason)
 	if err != nil {
 		return api.Merge{}, err

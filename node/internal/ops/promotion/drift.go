@@ -7,23 +7,23 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
 // Drift compares the configuration with its origins.
-func (m *Manager) Drift(c *endpoint.Call) (promotions.DriftReport, error) {
+func (m *Manager) Drift(c *endpoint.Call) (promotionapi.DriftReport, error) {
 	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
-		return promotions.DriftReport{}, err
+		return promotionapi.DriftReport{}, err
 	}
 	journal, err := project.ReadJournal(c.Context(), m.Changes.Origins)
 	if err != nil {
-		return promotions.DriftReport{}, err
+		return promotionapi.DriftReport{}, err
 	}
 	out := localChanges(snap, journal.At(snap.Revision()))
 	project.History(c.Env.Store.History).AttributeDrift(c.Context(), journal, out.Items)
-	return promotions.DriftReport{Drift: out, Reverted: journal.Reverted()}, nil
+	return promotionapi.DriftReport{Drift: out, Reverted: journal.Reverted()}, nil
 }
 
 // localChanges omits what was retained when a source's only promotion was reverted. Its origin

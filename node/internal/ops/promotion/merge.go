@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/rehearsal"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -29,8 +29,8 @@ type mergeRun struct {
 	in      api.MergeRequest
 	request string // identifies a request that has a digest
 	input   merge.Input
-	code    deployment.Code
-	copied  deployment.Code
+	code    deployplan.Code
+	copied  deployplan.Code
 	checked map[string]deploy.Checked // the packages that were compiled
 
 	planned   []odb.PlannedChange
@@ -83,7 +83,7 @@ func (r *mergeRun) compile(copied []odb.Package) (err error) {
 		for _, p := range copied {
 			r.copied = append(r.copied, r.code.Named(p.Name))
 		}
-		if err := deployment.MayRun(r.c, r.copied.ChangedSources()...); err != nil {
+		if err := deployplan.MayRun(r.c, r.copied.ChangedSources()...); err != nil {
 			return err
 		}
 		r.checked, err = r.m.Changes.Code.Compile(r.c, r.copied)
@@ -143,7 +143,7 @@ func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 		p := r.code.Named(item.Name)
 		for _, s := range r.checked[p.Name].Services {
 			for _, u := range s.Uses {
-				if deployment.MissingVariable(after, u) != "" {
+				if deployplan.MissingVariable(after, u) != "" {
 					r.out.MissingVariables = append(r.out.MissingVariables, u.Name)
 				}
 			}
@@ -156,7 +156,7 @@ func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 			Package: p.Name, Hash: p.Hash, Current: p.Current, Changed: item.Action == api.MergeCopy, Services: append([]string{}, p.Services...),
 			Files:       differ.Files(active, p.Source.Files),
 			Integration: compare.Packages(active, p.Source.Files),
-			Warnings:    deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, r.m.Changes.Code.Warnings(after, r.checked[p.Name].Services, waiting))),
+			Warnings:    deployplan.MessagesOf(p.Name, slices.Concat(p.Warnings, r.m.Changes.Code.Warnings(after, r.checked[p.Name].Services, waiting))),
 		})
 	}
 	slices.Sort(r.out.MissingVariables)
@@ -240,7 +240,7 @@ func (m *Manager) Merge(c *endpoint.Call, in api.MergeRequest) (api.Merge, error
 		Sources: r.copied.ChangedSources(), Actor: c.Actor(), Force: r.in.Force, Accept: func([]odb.Package) error { return nil }, Commit: commit,
 	})
 	if err != nil {
-		return api.Merge{}, deployment.Problem(c, err)
+		return api.Merge{}, deployplan.Problem(c, err)
 	}
 	m.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: r.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(r.copied.ChangedNames())})
 	return r.out, nil

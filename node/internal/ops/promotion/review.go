@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/odb"
@@ -28,7 +28,7 @@ func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.J
 	}
 	resolved = promote.Resolve(snap, result.Changes, m.Changes.Secrets(c))
 	changes := odb.Changes(resolved.Planned)
-	if err := cmp.Or(deployment.MayCommit(c, changes), m.Changes.CheckSupport(c, changes), specwarnings.CheckWSDLs(resolved.Planned), odb.CheckGrowth(snap, changes)); err != nil {
+	if err := cmp.Or(deployplan.MayCommit(c, changes), m.Changes.CheckSupport(c, changes), specwarnings.CheckWSDLs(resolved.Planned), odb.CheckGrowth(snap, changes)); err != nil {
 		return out, resolved, err
 	}
 	if !reverts {

@@ -13,15 +13,15 @@ import (
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/runtime/workflow"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
 
 const (
-	workflowPrefix    = promotions.KindWorkflow + "/"
-	integrationPrefix = promotions.KindIntegration + "/"
+	workflowPrefix    = promotionapi.KindWorkflow + "/"
+	integrationPrefix = promotionapi.KindIntegration + "/"
 )
 
 // Workflows counts workflow runs; [workflow.Runner] implements it.
@@ -173,7 +173,7 @@ func (w workMarks) unmarked(keys []string) string {
 		kind, name, _ := strings.Cut(key, "/")
 		_, hasRuns := w.Runs[name]
 		_, hasRecords := w.Records[name]
-		if kind == promotions.KindWorkflow && !hasRuns || kind == promotions.KindIntegration && !hasRecords {
+		if kind == promotionapi.KindWorkflow && !hasRuns || kind == promotionapi.KindIntegration && !hasRecords {
 			return key + " was not counted from the start; verify again"
 		}
 	}
@@ -188,6 +188,6 @@ func runOutcomes(t workflow.Tally) api.CallOutcomes {
 	return api.CallOutcomes{Succeeded: t.Done, Failed: t.Parked, Rejected: t.Failed}
 }
 
-func recordOutcomes(c integrations.Counts) api.CallOutcomes {
+func recordOutcomes(c integrationapi.Counts) api.CallOutcomes {
 	return api.CallOutcomes{Succeeded: c.Written + c.Skipped, Rejected: c.Rejected}
 }

@@ -18,8 +18,8 @@ import (
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/odb"
@@ -180,7 +180,7 @@ func (j backupJob) keyParts(out *backup.Writer, before keyFiles) error {
 
 // setLastBackup remembers a backup of so many bytes in the ODB; 0: that is not known.
 func setLastBackup(ctx context.Context, store odb.Store, sum backup.Summary, bytes int64) error {
-	return record.LastBackup.Save(ctx, store, api.LastBackup{
+	return smallstate.LastBackup.Save(ctx, store, api.LastBackup{
 		At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes, OmittedDatabases: sum.OmittedDatabases,
 	})
 }
@@ -188,8 +188,8 @@ func setLastBackup(ctx context.Context, store odb.Store, sum backup.Summary, byt
 // LastBackup tells of the last backup that the ODB remembers; nil when there was none.
 func LastBackup(ctx context.Context, store odb.Store) (*api.LastBackup, error) {
 	var last api.LastBackup
-	found, err := record.LastBackup.Load(ctx, store, &last)
-	if record.IsDamaged(err) {
+	found, err := smallstate.LastBackup.Load(ctx, store, &last)
+	if smallstate.IsDamaged(err) {
 		return nil, fmt.Errorf("read the record of the last backup: %w", err)
 	}
 	if !found {

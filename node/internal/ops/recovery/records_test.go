@@ -12,8 +12,8 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -22,14 +22,14 @@ import (
 // backedUpValue is the value of every mark and cursor in the backup.
 const backedUpValue = `{"from":"backup"}`
 
-func sampleName(d record.Declaration) string { return strings.Replace(d.Name, "*", "1", 1) }
+func sampleName(d smallstate.Declaration) string { return strings.Replace(d.Name, "*", "1", 1) }
 
 // sampleEntry is the entry of a cursor in the backup. A restore interprets those of OAuth 2.
-func sampleEntry(d record.Declaration) odb.CursorEntry {
+func sampleEntry(d smallstate.Declaration) odb.CursorEntry {
 	switch d.Name {
-	case record.OAuthGrant.Name():
+	case smallstate.OAuthGrant.Name():
 		return odb.CursorEntry{Key: "grant", Value: []byte(`{"origin":"backup"}`)}
-	case record.OriginalTokens.Name():
+	case smallstate.OriginalTokens.Name():
 		return odb.CursorEntry{Key: "state", Value: []byte(`["earlier"]`)}
 	}
 	return odb.CursorEntry{Key: "state", Value: []byte(backedUpValue)}
@@ -58,13 +58,13 @@ func backUpAllRecords(t *testing.T) string {
 	db, cursors := openRecords(t, dir, dsnIn(dir))
 	fence, err := db.TakeLease(ctx, "test", "test", time.Hour)
 	check(t, err)
-	for _, d := range record.All() {
+	for _, d := range smallstate.All() {
 		switch d.Kind {
-		case record.KindMark:
+		case smallstate.KindMark:
 			err = db.SetMark(ctx, sampleName(d), backedUpValue)
-		case record.KindCursor:
+		case smallstate.KindCursor:
 			err = cursors.WriteCursor(ctx, sampleName(d), fence, []odb.CursorEntry{sampleEntry(d)})
-		case record.KindLease:
+		case smallstate.KindLease:
 			_, err = db.TakeLease(ctx, sampleName(d), "test", time.Hour)
 		}
 		check(t, err)
@@ -83,25 +83,25 @@ func backUpAllRecords(t *testing.T) string {
 }
 
 // observedTreatment returns what a restore has done to a record of backUpAllRecords, and checks its encryption.
-func observedTreatment(t *testing.T, db *sqldb.DB, cursors odb.Cursors, d record.Declaration) record.OnRestore {
+func observedTreatment(t *testing.T, db *sqldb.DB, cursors odb.Cursors, d smallstate.Declaration) smallstate.OnRestore {
 	t.Helper()
 	var value string
 	var raw []byte
 	switch d.Kind {
-	case record.KindLease:
+	case smallstate.KindLease:
 		next, err := db.TakeLease(t.Context(), sampleName(d), "next", time.Hour)
 		if err != nil || next.Term < 2 {
-			return record.Retained
+			return smallstate.Retained
 		}
-		return record.Expired
-	case record.KindMark:
+		return smallstate.Expired
+	case smallstate.KindMark:
 		mark, err := db.Mark(t.Context(), sampleName(d))
 		check(t, err)
 		value, raw = mark.Value, []byte(mark.Value)
-	case record.KindCursor:
+	case smallstate.KindCursor:
 		entries, err := cursors.ReadCursor(t.Context(), sampleName(d), "", 10)
 		if err == nil && len(entries) == 0 {
-			return record.Cleared
+			return smallstate.Cleared
 		}
 		if len(entries) != 1 {
 			t.Fatalf("cursor %s has %d entries, %v; want 1", d.Name, len(entries), err)
@@ -115,20 +115,20 @@ func observedTreatment(t *testing.T, db *sqldb.DB, cursors odb.Cursors, d record
 	}
 	switch value {
 	case backedUpValue, string(sampleEntry(d).Value):
-		return record.Retained
+		return smallstate.Retained
 	case "{}":
-		return record.Cleared
+		return smallstate.Cleared
 	default:
-		return record.Replaced
+		return smallstate.Replaced
 	}
 }
 
 func TestRestoreTreatsRecordsAsDeclared(t *testing.T) {
 	t.Parallel()
 	file := backUpAllRecords(t)
-	for paused, conditional := range map[bool]map[record.OnRestore]record.OnRestore{ // the paused cluster is a test copy
-		false: {record.ReplacedIfPaused: record.Retained, record.ReplacedInCopy: record.Retained, record.ClearedInCopy: record.Retained},
-		true:  {record.ReplacedIfPaused: record.Replaced, record.ReplacedInCopy: record.Replaced, record.ClearedInCopy: record.Cleared},
+	for paused, conditional := range map[bool]map[smallstate.OnRestore]smallstate.OnRestore{ // the paused cluster is a test copy
+		false: {smallstate.ReplacedIfPaused: smallstate.Retained, smallstate.ReplacedInCopy: smallstate.Retained, smallstate.ClearedInCopy: smallstate.Retained},
+		true:  {smallstate.ReplacedIfPaused: smallstate.Replaced, smallstate.ReplacedInCopy: smallstate.Replaced, smallstate.ClearedInCopy: smallstate.Cleared},
 	} {
 		dir, dsn := filepath.Join(t.TempDir(), "node"), dsnIn(t.TempDir())
 		_, err := Restore(t.Context(), RestoreConfig{
@@ -137,7 +137,7 @@ func TestRestoreTreatsRecordsAsDeclared(t *testing.T) {
 		})
 		check(t, err)
 		db, cursors := openRecords(t, dir, dsn)
-		for _, d := range record.All() {
+		for _, d := range smallstate.All() {
 			want, isConditional := conditional[d.Restore]
 			if !isConditional {
 				want = d.Restore
@@ -146,7 +146,7 @@ func TestRestoreTreatsRecordsAsDeclared(t *testing.T) {
 				t.Errorf("paused %t: %s %s has the treatment %d, want %d", paused, d.Kind, d.Name, got, want)
 			}
 		}
-		for _, c := range []record.Chunked{record.RollingRestart, record.ClusterUpgrade} {
+		for _, c := range []smallstate.Chunked{smallstate.RollingRestart, smallstate.ClusterUpgrade} {
 			if _, stored, err := c.ReadHead(t.Context(), db); stored.Value != "{}" {
 				t.Errorf("paused %t: the head of %s is %q, %v; want an empty one", paused, c.Name(), stored.Value, err)
 			}

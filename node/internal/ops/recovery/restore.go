@@ -18,8 +18,8 @@ import (
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/sqldb"
@@ -305,7 +305,7 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 		err = autobackup.PauseAll(ctx, store)
 	}
 	if err == nil {
-		err = record.ClearAfterRestore(ctx, store)
+		err = smallstate.ClearAfterRestore(ctx, store)
 	}
 	if err == nil && !r.begun.group {
 		r.begun.Filled = true
@@ -355,7 +355,7 @@ func (r *restorer) tell(ctx context.Context, store odb.Store) {
 		Node: r.settings.Name, Source: "cli", Action: "restore", Outcome: odb.AuditDone, Revision: r.sum.Revision,
 		Detail: fmt.Sprintf("from the backup that node %s created at %s", r.sum.Node, r.sum.MadeAt.Format("2006-01-02 15:04:05Z07:00")),
 	}})
-	err = errors.Join(err, record.RestoredBackup.Write(ctx, store, r.sum.MadeAt.Format(time.RFC3339)))
+	err = errors.Join(err, smallstate.RestoredBackup.Write(ctx, store, r.sum.MadeAt.Format(time.RFC3339)))
 	if err = errors.Join(err, setLastBackup(ctx, store, r.sum, 0)); err != nil {
 		r.log.WarnContext(ctx, "ODB restored, but cannot record the restore", "error", err)
 	}

@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"strings"
 
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/connector/modbus"
-	"signalbox.internal/node/internal/connector/readings"
 )
 
 var (

@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -42,15 +42,15 @@ func (m *Manager) Handle(mux *http.ServeMux) {
 }
 
 // Start starts a rehearsal on all nodes, and returns its state. The caller has checked the user's permissions.
-func (m *Manager) Start(ctx context.Context, p Proposal, user User, withoutReads bool) (rehearsals.Rehearsal, error) {
+func (m *Manager) Start(ctx context.Context, p Proposal, user User, withoutReads bool) (rehearsalapi.Rehearsal, error) {
 	var err error
 	if p.Planned, err = p.withVariableUsers(); err != nil {
-		return rehearsals.Rehearsal{}, odb.Errorf(odb.Invalid, "start rehearsal", "", "%w", err)
+		return rehearsalapi.Rehearsal{}, odb.Errorf(odb.Invalid, "start rehearsal", "", "%w", err)
 	}
 	if err := m.cfg.Await(ctx, p.Before.Revision()); err != nil { // the scope depends on the active code
-		return rehearsals.Rehearsal{}, odb.Errorf(odb.Unavailable, "start rehearsal", "", "this node has not activated revision %d; try again later: %w", p.Before.Revision(), err)
+		return rehearsalapi.Rehearsal{}, odb.Errorf(odb.Unavailable, "start rehearsal", "", "this node has not activated revision %d; try again later: %w", p.Before.Revision(), err)
 	}
-	h := &header{User: user, Scope: scopeOf(ctx, m.cfg, p), Summary: rehearsals.Summary{
+	h := &header{User: user, Scope: scopeOf(ctx, m.cfg, p), Summary: rehearsalapi.Summary{
 		ID: strings.ToLower(rand.Text()), StartedBy: user.Actor.Name, Started: m.cfg.Now().UTC(),
 		Revision: p.Before.Revision(), Digest: p.Digest, WithoutReads: withoutReads,
 	}}
@@ -59,7 +59,7 @@ func (m *Manager) Start(ctx context.Context, p Proposal, user User, withoutReads
 		h.Nodes, o.Changes, o.Sources = participants(m.cfg.Nodes.Views()), odb.Changes(p.Planned), p.Sources
 	}
 	if err := m.accept(o); err != nil {
-		return rehearsals.Rehearsal{}, err
+		return rehearsalapi.Rehearsal{}, err
 	}
 	// Show reports a node that did not accept its part.
 	askAll(ctx, m.cfg.Nodes, startPath, o, func(context.Context) (struct{}, error) { return struct{}{}, nil })
@@ -92,14 +92,14 @@ func participants(views []member.View) (nodes []participant) {
 
 // Show returns the state of a rehearsal and the user who started it. All but its summary is content, which the
 // caller must withhold from other users.
-func (m *Manager) Show(ctx context.Context, id string) (rehearsals.Rehearsal, User, error) {
+func (m *Manager) Show(ctx context.Context, id string) (rehearsalapi.Rehearsal, User, error) {
 	replies := askAll(ctx, m.cfg.Nodes, reportPath, id, func(ctx context.Context) (report, error) { return m.report(ctx, id) })
 	if err := ctx.Err(); err != nil {
-		return rehearsals.Rehearsal{}, User{}, err
+		return rehearsalapi.Rehearsal{}, User{}, err
 	}
 	i := slices.IndexFunc(replies, func(r peer.Reply[report]) bool { return r.Err == nil && r.Answer.Header != nil })
 	if i < 0 {
-		return rehearsals.Rehearsal{}, User{}, odb.Errorf(odb.NotFound, "find rehearsal", "", "no node has this rehearsal; results expire after an hour or when the nodes restart, so rehearse again")
+		return rehearsalapi.Rehearsal{}, User{}, odb.Errorf(odb.NotFound, "find rehearsal", "", "no node has this rehearsal; results expire after an hour or when the nodes restart, so rehearse again")
 	}
 	h := replies[i].Answer.Header
 	local := m.find(id)

@@ -5,7 +5,7 @@ import (
 	"context"
 	"strings"
 
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
@@ -105,7 +105,7 @@ func (d *dependencies) addReferences(snap *odb.Snapshot) {
 // and a service with such a name can use anything.
 func (d *dependencies) addUses(user string, uses []service.Use) {
 	for _, u := range uses {
-		kind := deployment.DefinitionKind(u)
+		kind := deployplan.DefinitionKind(u)
 		switch {
 		case u.Name != "":
 			d.add(user, kind+"/"+u.Name)

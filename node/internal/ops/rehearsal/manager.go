@@ -1,6 +1,6 @@
 // Package rehearsal compares a planned change with the current configuration on the retained samples of all
 // nodes. It determines what the change affects, distributes the work and merges the results. Package samples
-// provides the inputs, and package trial runs them.
+// provides the inputs, and package rehearse runs them.
 package rehearsal
 
 import (
@@ -11,9 +11,9 @@ import (
 
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/internal/traffic/samples"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -23,7 +23,7 @@ type Config struct {
 	ID       string // this node's ID
 	Nodes    *peer.Nodes
 	Samples  *samples.Source
-	Trials   *trial.Runner
+	Trials   *rehearse.Runner
 	Services Services
 	Packages Packages
 
@@ -46,10 +46,10 @@ type User struct {
 
 // header describes a rehearsal. Every node has the same, and it never changes.
 type header struct {
-	Summary rehearsals.Summary `json:"summary"` // without state and counts
-	User    User               `json:"user"`
-	Scope   scope              `json:"scope"`
-	Nodes   []participant      `json:"nodes"` // the first one also rehearses jobs and shared files
+	Summary rehearsalapi.Summary `json:"summary"` // without state and counts
+	User    User                 `json:"user"`
+	Scope   scope                `json:"scope"`
+	Nodes   []participant        `json:"nodes"` // the first one also rehearses jobs and shared files
 }
 
 // participant is a node that can have samples.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"signalbox.internal/node/internal/runtime/trial"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/internal/runtime/rehearse"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -21,7 +21,7 @@ type part struct {
 
 // progress counts the samples of one source.
 type progress struct {
-	rehearsals.Counts
+	rehearsalapi.Counts
 	Name           string `json:"name"`
 	Listed         bool   `json:"listed"` // Total is known
 	Total          int    `json:"total"`
@@ -32,9 +32,9 @@ type progress struct {
 
 func (p progress) remaining() int { return p.Total - sum(p.Counts) }
 
-func sum(c rehearsals.Counts) int { return c.Equal + c.Different + c.Rejected + c.NotRehearsed }
+func sum(c rehearsalapi.Counts) int { return c.Equal + c.Different + c.Rejected + c.NotRehearsed }
 
-func addCounts(to *rehearsals.Counts, c rehearsals.Counts) {
+func addCounts(to *rehearsalapi.Counts, c rehearsalapi.Counts) {
 	to.Equal += c.Equal
 	to.Different += c.Different
 	to.Rejected += c.Rejected
@@ -57,11 +57,11 @@ func (p *part) clone() part {
 }
 
 // record counts the result of a sample of a source. mask hides secrets in its examples.
-func (p *part) record(index int, sample string, r trial.Result, mask func(string) string) {
+func (p *part) record(index int, sample string, r rehearse.Result, mask func(string) string) {
 	s := &p.Sources[index]
 	omitted := 0
 	switch r.Outcome {
-	case trial.Equal:
+	case rehearse.Equal:
 		s.Equal++
 		if r.UpToFirstWrite {
 			s.UpToFirstWrite++
@@ -69,28 +69,28 @@ func (p *part) record(index int, sample string, r trial.Result, mask func(string
 		if r.OnlyRead {
 			s.OnlyRead++
 		}
-	case trial.Different:
+	case rehearse.Different:
 		s.Different++
-	case trial.Rejected:
+	case rehearse.Rejected:
 		s.Rejected++
-	case trial.NotRehearsed:
+	case rehearse.NotRehearsed:
 		s.NotRehearsed++
 		omitted = 1
 	}
 	name := func(text string) string { return textlimit.Bytes(mask(text), maxName) }
 	if r.Reason != "" {
-		p.Omissions.add(rehearsals.Omission{Source: s.Name, Reason: r.Reason, Detail: name(r.Detail), Count: omitted})
+		p.Omissions.add(rehearsalapi.Omission{Source: s.Name, Reason: r.Reason, Detail: name(r.Detail), Count: omitted})
 	}
-	p.Incomplete = p.Incomplete || r.Reason == rehearsals.ReasonTimeLimit
+	p.Incomplete = p.Incomplete || r.Reason == rehearsalapi.ReasonTimeLimit
 	for _, d := range r.Differences {
-		example := rehearsals.Example{Sample: name(sample), Line: d.Line}
+		example := rehearsalapi.Example{Sample: name(sample), Line: d.Line}
 		example.Before, example.After = exampleValues(d.Before, d.After, mask)
-		p.Differences.add(rehearsals.Difference{Source: s.Name, Target: name(d.Target), Field: name(d.Field), Kind: d.Kind, Count: 1, Example: example})
+		p.Differences.add(rehearsalapi.Difference{Source: s.Name, Target: name(d.Target), Field: name(d.Field), Kind: d.Kind, Count: 1, Example: example})
 	}
 }
 
 // skip counts the remaining samples of a source as not rehearsed.
-func (p *part) skip(index int, why rehearsals.Omission) {
+func (p *part) skip(index int, why rehearsalapi.Omission) {
 	s := &p.Sources[index]
 	why.Source, why.Count = s.Name, s.remaining()
 	s.NotRehearsed += why.Count
@@ -99,7 +99,7 @@ func (p *part) skip(index int, why rehearsals.Omission) {
 }
 
 // abort finishes a part early, and counts all remaining samples as not rehearsed.
-func (p *part) abort(why rehearsals.Omission) {
+func (p *part) abort(why rehearsalapi.Omission) {
 	reported := false
 	for i, s := range p.Sources {
 		if s.remaining() > 0 {
@@ -110,21 +110,21 @@ func (p *part) abort(why rehearsals.Omission) {
 	if !reported || slices.ContainsFunc(p.Sources, func(s progress) bool { return !s.Listed }) {
 		p.Omissions.add(why)
 	}
-	p.Done, p.Incomplete, p.Canceled = true, true, why.Reason == rehearsals.ReasonCanceled
+	p.Done, p.Incomplete, p.Canceled = true, true, why.Reason == rehearsalapi.ReasonCanceled
 }
 
 // differences has one group for each source, target, field and kind, with the first example.
 type differences struct {
-	Groups  []rehearsals.Difference `json:"groups"`
-	Omitted int                     `json:"omitted"` // groups beyond maxGroups; it stops counting at maxSamples
+	Groups  []rehearsalapi.Difference `json:"groups"`
+	Omitted int                       `json:"omitted"` // groups beyond maxGroups; it stops counting at maxSamples
 	dropped map[groupKey]bool
 }
 
 type groupKey struct{ source, target, field, kind string }
 
-func keyOf(d *rehearsals.Difference) groupKey { return groupKey{d.Source, d.Target, d.Field, d.Kind} }
+func keyOf(d *rehearsalapi.Difference) groupKey { return groupKey{d.Source, d.Target, d.Field, d.Kind} }
 
-func (list *differences) add(d rehearsals.Difference) {
+func (list *differences) add(d rehearsalapi.Difference) {
 	key := keyOf(&d)
 	for i := range list.Groups {
 		if keyOf(&list.Groups[i]) == key {
@@ -147,7 +147,7 @@ func (list *differences) add(d rehearsals.Difference) {
 
 // sort puts the most frequent groups first.
 func (list *differences) sort() {
-	slices.SortFunc(list.Groups, func(a, b rehearsals.Difference) int {
+	slices.SortFunc(list.Groups, func(a, b rehearsalapi.Difference) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Source, b.Source), cmp.Compare(a.Target, b.Target), cmp.Compare(a.Field, b.Field), cmp.Compare(a.Kind, b.Kind))
 	})
 }

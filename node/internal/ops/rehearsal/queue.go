@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/internal/traffic/samples"
 )
 
@@ -48,10 +48,10 @@ func (q *queue) allowance(remaining time.Duration) time.Duration {
 
 // advance removes the sample that was compared. It reports whether the source's other samples were dropped,
 // because too many have failed slowly.
-func (b *backlog) advance(outcome trial.Outcome, took time.Duration) (dropped bool) {
+func (b *backlog) advance(outcome rehearse.Outcome, took time.Duration) (dropped bool) {
 	b.samples = b.samples[1:]
 	b.spent += took
-	if took >= slowFailure && (outcome == trial.Rejected || outcome == trial.NotRehearsed) {
+	if took >= slowFailure && (outcome == rehearse.Rejected || outcome == rehearse.NotRehearsed) {
 		b.slowFailures++
 	}
 	dropped = b.slowFailures >= maxSlowFailures && len(b.samples) > 0

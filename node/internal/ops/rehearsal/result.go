@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"slices"
 
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 // combine merges the parts of a rehearsal, which are in the order of its nodes.
-func combine(h *header, parts []part) rehearsals.Rehearsal {
-	out := rehearsals.Rehearsal{Summary: h.Summary}
+func combine(h *header, parts []part) rehearsalapi.Rehearsal {
+	out := rehearsalapi.Rehearsal{Summary: h.Summary}
 	var found differences
 	omitted := slices.Clone(h.Scope.Omissions)
 	running, canceled := false, false
@@ -26,26 +26,26 @@ func combine(h *header, parts []part) rehearsals.Rehearsal {
 	}
 	for i, s := range h.Scope.Sources {
 		all := combineSource(parts, i)
-		out.Sources = append(out.Sources, rehearsals.AffectedSource{Kind: s.Kind, Name: s.Name, Service: s.Service, Counts: all.Counts})
+		out.Sources = append(out.Sources, rehearsalapi.AffectedSource{Kind: s.Kind, Name: s.Name, Service: s.Service, Counts: all.Counts})
 		addCounts(&out.Counts, all.Counts)
 		out.Total += all.Total
 		out.UpToFirstWrite += all.UpToFirstWrite
 		if !running && all.Total == 0 && all.Empty != "" {
-			omitted.add(rehearsals.Omission{Source: s.Name, Reason: all.Empty})
+			omitted.add(rehearsalapi.Omission{Source: s.Name, Reason: all.Empty})
 		}
 		if !running && all.Total > 0 && all.OnlyRead == all.Total {
-			omitted.add(rehearsals.Omission{Source: s.Name, Reason: rehearsals.ReasonOnlyRead})
+			omitted.add(rehearsalapi.Omission{Source: s.Name, Reason: rehearsalapi.ReasonOnlyRead})
 		}
 	}
 	found.sort()
 	out.Differences, out.Omitted, out.Omissions = found.Groups, out.Omitted+found.Omitted, omitted
 	switch {
 	case running:
-		out.State = rehearsals.Running
+		out.State = rehearsalapi.Running
 	case canceled:
-		out.State, out.Verdict = rehearsals.Canceled, verdictOf(out, h.Scope.Sources)
+		out.State, out.Verdict = rehearsalapi.Canceled, verdictOf(out, h.Scope.Sources)
 	default:
-		out.State, out.Verdict = rehearsals.Finished, verdictOf(out, h.Scope.Sources)
+		out.State, out.Verdict = rehearsalapi.Finished, verdictOf(out, h.Scope.Sources)
 	}
 	return out
 }
@@ -64,20 +64,20 @@ func combineSource(parts []part, index int) (all progress) {
 	return all
 }
 
-func verdictOf(r rehearsals.Rehearsal, sources []source) string {
+func verdictOf(r rehearsalapi.Rehearsal, sources []source) string {
 	switch {
 	case r.Different+r.Rejected > 0:
-		return rehearsals.VerdictDifferent
+		return rehearsalapi.VerdictDifferent
 	case r.Equal == 0 || missesTheChange(r, sources):
-		return rehearsals.VerdictNotRehearsed
+		return rehearsalapi.VerdictNotRehearsed
 	case r.NotRehearsed+r.UpToFirstWrite > 0 || len(r.Omissions) > 0:
-		return rehearsals.VerdictPartial
+		return rehearsalapi.VerdictPartial
 	}
-	return rehearsals.VerdictEqual
+	return rehearsalapi.VerdictEqual
 }
 
 // missesTheChange reports whether some sources certainly use the change, but only others have equal samples.
-func missesTheChange(r rehearsals.Rehearsal, sources []source) (misses bool) {
+func missesTheChange(r rehearsalapi.Rehearsal, sources []source) (misses bool) {
 	for i, s := range sources {
 		if s.Certain && r.Sources[i].Equal > 0 {
 			return false

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/internal/traffic/samples"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 func oneChannel() *header {
@@ -31,14 +31,14 @@ func TestMissingNodeRetainsItsDifferences(t *testing.T) {
 		h, node := oneChannel(), participant{ID: "2", Name: "second"}
 		p := newPart(h.Scope.Sources)
 		p.Sources[0].Listed, p.Sources[0].Total = true, 5
-		p.record(0, "cid", trial.Result{Outcome: trial.Different, Differences: []trial.Difference{{Field: "price"}}}, maskKey)
+		p.record(0, "cid", rehearse.Result{Outcome: rehearse.Different, Differences: []rehearse.Difference{{Field: "price"}}}, maskKey)
 		e := &entry{header: h, peers: map[string]part{}}
-		if got := combine(h, []part{e.partOf(node, peer.Reply[report]{Answer: report{Header: h, Part: p}})}); got.State != rehearsals.Running {
+		if got := combine(h, []part{e.partOf(node, peer.Reply[report]{Answer: report{Header: h, Part: p}})}); got.State != rehearsalapi.Running {
 			t.Errorf("got %+v; want it to be running", got)
 		}
 		e.partOf(node, missing) // a second reading must not count the rest twice
 		got := combine(h, []part{e.partOf(node, missing)})
-		if got.Verdict != rehearsals.VerdictDifferent || !got.Incomplete || got.Counts != (rehearsals.Counts{Different: 1, NotRehearsed: 4}) ||
+		if got.Verdict != rehearsalapi.VerdictDifferent || !got.Incomplete || got.Counts != (rehearsalapi.Counts{Different: 1, NotRehearsed: 4}) ||
 			len(got.Omissions) != 1 || got.Omissions[0].Count != 4 || !strings.Contains(got.Omissions[0].Text, why) {
 			t.Errorf("%s: got %+v", why, got)
 		}
@@ -52,9 +52,9 @@ func TestResultIsLimited(t *testing.T) {
 	long := json.RawMessage(strconv.Quote(strings.Repeat("ż", 10*maxValue)))
 	for i := range 2 * (maxGroups + 7) {
 		name := strconv.Itoa(i / 2)
-		d := trial.Difference{Field: name, Before: long, After: json.RawMessage("12345")}
-		p.record(0, "cid", trial.Result{Outcome: trial.Different, Differences: []trial.Difference{d}}, maskKey)
-		p.record(0, "cid", trial.Result{Reason: rehearsals.ReasonOperation, Detail: name}, maskKey)
+		d := rehearse.Difference{Field: name, Before: long, After: json.RawMessage("12345")}
+		p.record(0, "cid", rehearse.Result{Outcome: rehearse.Different, Differences: []rehearse.Difference{d}}, maskKey)
+		p.record(0, "cid", rehearse.Result{Reason: rehearsalapi.ReasonOperation, Detail: name}, maskKey)
 	}
 	got := combine(h, []part{p})
 	omitted := 0
@@ -71,14 +71,14 @@ func TestResultIsLimited(t *testing.T) {
 
 func TestEqualSamplesCanBePartial(t *testing.T) {
 	t.Parallel()
-	whole, stopped, read := trial.Result{Outcome: trial.Equal}, trial.Result{Outcome: trial.Equal, UpToFirstWrite: true}, trial.Result{Outcome: trial.Equal, OnlyRead: true}
+	whole, stopped, read := rehearse.Result{Outcome: rehearse.Equal}, rehearse.Result{Outcome: rehearse.Equal, UpToFirstWrite: true}, rehearse.Result{Outcome: rehearse.Equal, OnlyRead: true}
 	for name, c := range map[string]struct {
-		results []trial.Result
+		results []rehearse.Result
 		want    string
 	}{
-		"stopped at a write": {[]trial.Result{whole, stopped}, rehearsals.VerdictPartial},
-		"all only read":      {[]trial.Result{read, read}, rehearsals.VerdictPartial},
-		"one only read":      {[]trial.Result{whole, read}, rehearsals.VerdictEqual},
+		"stopped at a write": {[]rehearse.Result{whole, stopped}, rehearsalapi.VerdictPartial},
+		"all only read":      {[]rehearse.Result{read, read}, rehearsalapi.VerdictPartial},
+		"one only read":      {[]rehearse.Result{whole, read}, rehearsalapi.VerdictEqual},
 	} {
 		h := oneChannel()
 		p := newPart(h.Scope.Sources)
@@ -94,11 +94,11 @@ func TestEqualSamplesCanBePartial(t *testing.T) {
 
 func TestPossibleUserDoesNotReplaceACertainOne(t *testing.T) {
 	t.Parallel()
-	for certain, want := range map[bool]string{true: rehearsals.VerdictNotRehearsed, false: rehearsals.VerdictPartial} {
+	for certain, want := range map[bool]string{true: rehearsalapi.VerdictNotRehearsed, false: rehearsalapi.VerdictPartial} {
 		h := &header{Scope: scope{Sources: []source{{Name: "router"}, {Name: "orders", Certain: certain}}}}
 		p := newPart(h.Scope.Sources)
-		p.Done, p.Sources[0].Total, p.Sources[1].Empty = true, 1, rehearsals.ReasonNoSamples
-		p.record(0, "cid", trial.Result{Outcome: trial.Equal}, maskKey)
+		p.Done, p.Sources[0].Total, p.Sources[1].Empty = true, 1, rehearsalapi.ReasonNoSamples
+		p.record(0, "cid", rehearse.Result{Outcome: rehearse.Equal}, maskKey)
 		if got := combine(h, []part{p}); got.Verdict != want {
 			t.Errorf("got %+v; want %s", got, want)
 		}
@@ -121,9 +121,9 @@ func TestLoopingSourceLeavesTimeForOthers(t *testing.T) {
 	list := func(int) []samples.Sample { return make([]samples.Sample, each) }
 	compared, remaining := make([]int, q.sources), timeLimit
 	for b := q.next(list); b != nil; b = q.next(list) {
-		outcome, took := trial.Equal, 10*time.Millisecond
+		outcome, took := rehearse.Equal, 10*time.Millisecond
 		if b.index == looping { // it uses all that it gets
-			outcome, took = trial.NotRehearsed, q.allowance(remaining)
+			outcome, took = rehearse.NotRehearsed, q.allowance(remaining)
 		}
 		if remaining -= took; remaining <= 0 {
 			break
@@ -138,7 +138,7 @@ func TestLoopingSourceLeavesTimeForOthers(t *testing.T) {
 	}
 	b := &backlog{samples: list(looping)}
 	for i := 1; i <= maxSlowFailures; i++ {
-		if dropped := b.advance(trial.Rejected, slowFailure); dropped != (i == maxSlowFailures) {
+		if dropped := b.advance(rehearse.Rejected, slowFailure); dropped != (i == maxSlowFailures) {
 			t.Errorf("after %d slow failures, got dropped=%t", i, dropped)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -60,7 +60,7 @@ func scopeOf(ctx context.Context, cfg Config, p Proposal) scope {
 	a.addSources(deps)
 	a.addUnreached(deps)
 	if len(a.Sources)+len(a.Omissions) == 0 {
-		a.Omissions.add(rehearsals.Omission{Reason: rehearsals.ReasonUnaffected})
+		a.Omissions.add(rehearsalapi.Omission{Reason: rehearsalapi.ReasonUnaffected})
 	}
 	return a.scope
 }
@@ -88,9 +88,9 @@ func (a *analysis) addChange(c odb.PlannedChange) {
 		case was && is:
 			a.omitFields(c, c.Name, fields)
 		case is:
-			a.Omissions.add(rehearsals.Omission{Source: newName, Reason: rehearsals.ReasonNewSource})
+			a.Omissions.add(rehearsalapi.Omission{Source: newName, Reason: rehearsalapi.ReasonNewSource})
 		case was:
-			a.Omissions.add(rehearsals.Omission{Source: c.Name, Reason: rehearsals.ReasonRemovedSource})
+			a.Omissions.add(rehearsalapi.Omission{Source: c.Name, Reason: rehearsalapi.ReasonRemovedSource})
 		}
 	case kindService, odb.KindVariable, "dictionary":
 		if c.Op == odb.Update || c.Op == odb.Rename {
@@ -112,7 +112,7 @@ func (a *analysis) omitFields(c odb.PlannedChange, source string, pointers []str
 }
 
 func (a *analysis) omitSetting(source, key, why string) {
-	a.Omissions.add(rehearsals.Omission{Source: source, Reason: rehearsals.ReasonSetting, Detail: key, Text: why + " " + reviewAdvice})
+	a.Omissions.add(rehearsalapi.Omission{Source: source, Reason: rehearsalapi.ReasonSetting, Detail: key, Text: why + " " + reviewAdvice})
 }
 
 // addSources adds the channels and jobs that may use a changed definition.

@@ -10,10 +10,10 @@ import (
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/runtime/trial"
+	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/internal/traffic/samples"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/textlimit"
@@ -36,8 +36,8 @@ type worker struct {
 	order order
 
 	permission content.Permission
-	change     trial.Change
-	trial      *trial.Rehearsal
+	change     rehearse.Change
+	trial      *rehearse.Rehearsal
 	reads      []string // the connections that were read
 
 	usedHeaders map[headerUse]bool
@@ -73,16 +73,16 @@ func (w *worker) run(ctx context.Context) {
 	w.entry.update(func(p *part) { *p = final })
 }
 
-func (w *worker) omissionFor(err error) rehearsals.Omission {
+func (w *worker) omissionFor(err error) rehearsalapi.Omission {
 	switch {
 	case errors.Is(err, errCanceled):
-		return rehearsals.Omission{Reason: rehearsals.ReasonCanceled}
+		return rehearsalapi.Omission{Reason: rehearsalapi.ReasonCanceled}
 	case errors.Is(err, errTimeLimit):
-		return rehearsals.Omission{Reason: rehearsals.ReasonTimeLimit}
+		return rehearsalapi.Omission{Reason: rehearsalapi.ReasonTimeLimit}
 	case errors.Is(err, errSampleLimit):
-		return rehearsals.Omission{Reason: rehearsals.ReasonSampleLimit}
+		return rehearsalapi.Omission{Reason: rehearsalapi.ReasonSampleLimit}
 	case errors.Is(err, errOutdated):
-		return rehearsals.Omission{Reason: rehearsals.ReasonOutdated}
+		return rehearsalapi.Omission{Reason: rehearsalapi.ReasonOutdated}
 	case errors.Is(err, errDraining), errors.Is(err, context.Canceled):
 		return nodeOmission(w.cfg.Node, "is stopping or out of rotation")
 	}
@@ -102,7 +102,7 @@ func (w *worker) rehearse(ctx context.Context) error {
 	for i, c := range w.order.Changes {
 		planned[i].Change = c
 	}
-	w.change = trial.Change{Before: before, After: promote.After(before, planned), Sources: w.order.Sources, WithoutReads: h.Summary.WithoutReads}
+	w.change = rehearse.Change{Before: before, After: promote.After(before, planned), Sources: w.order.Sources, WithoutReads: h.Summary.WithoutReads}
 	w.permission = content.For(h.User.Role, odb.Role(odb.MonitoringOf(before).Messages.ReadRole))
 	w.usedHeaders = map[headerUse]bool{}
 	q := &queue{sources: len(h.Scope.Sources)}
@@ -150,7 +150,7 @@ func (w *worker) list(ctx context.Context, index int) (found []samples.Sample) {
 	w.entry.update(func(p *part) {
 		p.Sources[index].Listed, p.Sources[index].Total, p.Sources[index].Empty = true, len(found), empty
 		if err != nil {
-			p.Omissions.add(rehearsals.Omission{Source: s.Name, Reason: samples.ReasonOf(err), Detail: "on " + w.cfg.Node})
+			p.Omissions.add(rehearsalapi.Omission{Source: s.Name, Reason: samples.ReasonOf(err), Detail: "on " + w.cfg.Node})
 			p.Incomplete = true
 		}
 	})
@@ -198,7 +198,7 @@ func (w *worker) compareNext(ctx context.Context, b *backlog, allowance time.Dur
 	w.entry.update(func(p *part) {
 		p.record(b.index, sample.ID, result, w.cfg.Mask)
 		if dropped {
-			p.skip(b.index, rehearsals.Omission{Reason: rehearsals.ReasonTimeLimit})
+			p.skip(b.index, rehearsalapi.Omission{Reason: rehearsalapi.ReasonTimeLimit})
 		}
 	})
 	if w.cfg.Busy() {
@@ -207,12 +207,12 @@ func (w *worker) compareNext(ctx context.Context, b *backlog, allowance time.Dur
 	return nil
 }
 
-func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) trial.Result {
+func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) rehearse.Result {
 	if s.Kind == kindJob {
 		before, _ := odb.Find[*odb.JobSpec](w.change.Before, s.Kind, s.Name)
 		after, _ := odb.Find[*odb.JobSpec](w.change.After, s.Kind, s.NewName)
 		if before == nil || after == nil { // only a newer release can read it
-			return trial.Result{Reason: rehearsals.ReasonUnreadable}
+			return rehearse.Result{Reason: rehearsalapi.ReasonUnreadable}
 		}
 		return w.trial.CompareJob(ctx, s.Name, before, after)
 	}
@@ -220,14 +220,14 @@ func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) t
 	after, _ := odb.Find[*odb.ChannelSpec](w.change.After, s.Kind, s.NewName)
 	switch {
 	case sample.Reason != "":
-		return trial.Result{Reason: sample.Reason}
+		return rehearse.Result{Reason: sample.Reason}
 	case before == nil || after == nil:
-		return trial.Result{Reason: rehearsals.ReasonUnreadable}
+		return rehearse.Result{Reason: rehearsalapi.ReasonUnreadable}
 	}
 	if header := w.usedHeader(ctx, before.Service, sample.HiddenHeaders()); header != "" {
-		return trial.Result{Reason: rehearsals.ReasonRedacted, Detail: "the header " + header}
+		return rehearse.Result{Reason: rehearsalapi.ReasonRedacted, Detail: "the header " + header}
 	}
-	arrival := trial.Arrival{Time: sample.Time, XMLResponse: sample.HasXMLResponse(before)}
+	arrival := rehearse.Arrival{Time: sample.Time, XMLResponse: sample.HasXMLResponse(before)}
 	result := w.trial.Compare(ctx, arrival, func(proposed bool, services *service.Registry, run func(context.Context, *service.Call, error)) error {
 		if proposed {
 			return w.cfg.Samples.Replay(ctx, sample, samples.Version{Spec: after, Config: w.change.After}, services, run)
@@ -237,15 +237,15 @@ func (w *worker) compare(ctx context.Context, s source, sample samples.Sample) t
 	if result.Err != nil && ctx.Err() == nil {
 		result.Reason = samples.ReasonOf(result.Err)
 	}
-	if result.Outcome == trial.Equal && s.Reshaped {
-		return trial.Result{Reason: rehearsals.ReasonSetting, Detail: s.Kind + "/" + s.Name}
+	if result.Outcome == rehearse.Equal && s.Reshaped {
+		return rehearse.Result{Reason: rehearsalapi.ReasonSetting, Detail: s.Kind + "/" + s.Name}
 	}
 	return result
 }
 
 // audit records what this node has rehearsed, without values.
 func (w *worker) audit(p part) {
-	var counts rehearsals.Counts
+	var counts rehearsalapi.Counts
 	var sources []string
 	for _, s := range p.Sources {
 		addCounts(&counts, s.Counts)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -33,11 +33,11 @@ func (m *merger) reportCursors(ctx context.Context) error {
 	}
 	var steps []step
 	for _, name := range names {
-		switch treatment, id := record.RejoinOf(name); treatment {
-		case record.Discarded:
-		case record.ReportedAsPosition:
+		switch treatment, id := smallstate.RejoinOf(name); treatment {
+		case smallstate.Discarded:
+		case smallstate.ReportedAsPosition:
 			steps = append(steps, m.notice(positions, 1, m.channelSubject(id), "discarded the position of the separated nodes; the channel may process their files or rows again"))
-		case record.ReportedAsGrant:
+		case smallstate.ReportedAsGrant:
 			steps = append(steps, m.notice(grants, 1, name, "discarded the OAuth token of the separated nodes; if the provider rotates refresh tokens, set a new one"))
 		}
 	}

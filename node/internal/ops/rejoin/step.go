@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -50,7 +50,7 @@ func (m *merger) runOnce(ctx context.Context, steps []step) error {
 }
 
 func (m *merger) runStep(ctx context.Context, lease odb.Lease, s step) error {
-	completed := record.Record[completion]{Cursor: record.MergedSteps, Key: security.HashToken(s.key)}
+	completed := smallstate.Record[completion]{Cursor: smallstate.MergedSteps, Key: security.HashToken(s.key)}
 	done, err := completed.Load(ctx, m.Durable)
 	if err != nil {
 		return err

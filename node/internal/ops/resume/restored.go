@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/storage/pause"
-	pausewire "signalbox.internal/node/wire/pause"
+	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -21,8 +21,8 @@ const (
 
 // Decide ends the wait of channels and jobs after a restore. It returns those that it has completed, also with an error.
 // An interrupted discard leaves the rest of its backlog held, so it can be repeated.
-func (m Manager) Decide(ctx context.Context, in pausewire.RestoreDecision) (pausewire.RestoreDecided, error) {
-	out := pausewire.RestoreDecided{Channels: []string{}}
+func (m Manager) Decide(ctx context.Context, in pauseapi.RestoreDecision) (pauseapi.RestoreDecided, error) {
+	out := pauseapi.RestoreDecided{Channels: []string{}}
 	controls, err := m.Store.ReadControls(ctx)
 	if err != nil {
 		return out, fmt.Errorf("%s: %w", opDecide, err)
@@ -45,7 +45,7 @@ func (m Manager) Decide(ctx context.Context, in pausewire.RestoreDecision) (paus
 		switch {
 		case d.Kind == "job":
 			err = m.PauseJob(ctx, odb.JobState{Job: d.ID})
-		case in.Decision == pausewire.Discard:
+		case in.Decision == pauseapi.Discard:
 			remainder = odb.RestoredChannel.WithoutBacklog
 			err = m.discard(ctx, d.ID, restored.LastSeq)
 		}
@@ -62,8 +62,8 @@ func (m Manager) Decide(ctx context.Context, in pausewire.RestoreDecision) (paus
 }
 
 // selectRestored returns the channels and jobs to which a decision applies.
-func selectRestored(snap *odb.Snapshot, controls map[string]odb.ChannelControl, in pausewire.RestoreDecision) ([]odb.Definition, error) {
-	if !slices.Contains([]string{pausewire.Deliver, pausewire.Discard, pausewire.Dismiss}, in.Decision) {
+func selectRestored(snap *odb.Snapshot, controls map[string]odb.ChannelControl, in pauseapi.RestoreDecision) ([]odb.Definition, error) {
+	if !slices.Contains([]string{pauseapi.Deliver, pauseapi.Discard, pauseapi.Dismiss}, in.Decision) {
 		return nil, odb.Errorf(odb.Invalid, opDecide, "", "the decision must be deliver, discard or dismiss, not %.50q", in.Decision)
 	}
 	if in.All == (len(in.Channels) > 0) {
@@ -89,9 +89,9 @@ func selectRestored(snap *odb.Snapshot, controls map[string]odb.ChannelControl, 
 // accepts reports whether a decision applies to what a restore has left of a channel or job.
 func accepts(restored odb.RestoredChannel, decision string) bool {
 	switch decision {
-	case pausewire.Deliver:
+	case pauseapi.Deliver:
 		return restored.Waits()
-	case pausewire.Discard:
+	case pauseapi.Discard:
 		return restored.Messages > 0
 	}
 	return !restored.At.IsZero() && !restored.Waits()

@@ -6,22 +6,22 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
 // heldLease is the right to coordinate. Restarts and upgrades share it, so they cannot overlap.
 type heldLease struct {
-	lock    record.Lock
+	lock    smallstate.Lock
 	lease   odb.Lease
 	renewed time.Time
 }
 
-func coordinatorLock(store odb.Leases, node string) record.Lock {
-	return record.Lock{Lease: record.CoordinatorLease, Store: store, TTL: leaseTTL, Node: node, ReleaseTimeout: peer.Patience}
+func coordinatorLock(store odb.Leases, node string) smallstate.Lock {
+	return smallstate.Lock{Lease: smallstate.CoordinatorLease, Store: store, TTL: leaseTTL, Node: node, ReleaseTimeout: peer.Patience}
 }
 
-func acquire(ctx context.Context, lock record.Lock) (*heldLease, error) {
+func acquire(ctx context.Context, lock smallstate.Lock) (*heldLease, error) {
 	lease, err := lock.Acquire(ctx)
 	return &heldLease{lock: lock, lease: lease}, err
 }
@@ -39,7 +39,7 @@ func awaitLease(ctx context.Context, store odb.Leases, node string, idle func() 
 		if err := idle(); err != nil {
 			return err
 		}
-		return record.RetryEvery(lookEvery)(ctx, conflict)
+		return smallstate.RetryEvery(lookEvery)(ctx, conflict)
 	}
 	return acquire(ctx, lock)
 }

@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/release"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/internal/runtime/drain"
@@ -320,7 +321,7 @@ func (m *Member) inspect(ctx context.Context, hash string) (api.Upgrade, error) 
 		return api.Upgrade{}, err
 	}
 	found, err := m.cfg.Process.Inspect(ctx, m.cfg.Binaries.Path(hash))
-	if found.To != "" && binstore.CompareVersions(found.To, m.cfg.Version) < 0 {
+	if found.To != "" && release.Compare(found.To, m.cfg.Version) < 0 {
 		err = fmt.Errorf("version %s is older than the running version %s", found.To, m.cfg.Version)
 	}
 	return found, err

@@ -11,16 +11,16 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
 // stateRecord is a chunked record that holds JSON.
-type stateRecord struct{ record.Chunked }
+type stateRecord struct{ smallstate.Chunked }
 
 var (
-	restartRecord = stateRecord{record.RollingRestart}
-	upgradeRecord = stateRecord{record.ClusterUpgrade}
+	restartRecord = stateRecord{smallstate.RollingRestart}
+	upgradeRecord = stateRecord{smallstate.ClusterUpgrade}
 )
 
 var errTorn = errors.New("the state of the rolling restart or upgrade changed while it was being read")
@@ -68,7 +68,7 @@ func (r stateRecord) read(ctx context.Context, marks odb.Marks, value any) (time
 }
 
 // readHead returns the head and when it was written. It has no parts if the record never was.
-func (r stateRecord) readHead(ctx context.Context, marks odb.Marks) (record.Head, time.Time, error) {
+func (r stateRecord) readHead(ctx context.Context, marks odb.Marks) (smallstate.Head, time.Time, error) {
 	h, stored, err := r.ReadHead(ctx, marks)
 	if err != nil {
 		err = fmt.Errorf("read %s: %w", r.Title(), err)
@@ -97,12 +97,12 @@ func sumOf(text string) string {
 
 // askToAbort asks whoever drives a restart to end it.
 func askToAbort(ctx context.Context, marks odb.Marks, id, by string) error {
-	return record.AbortRequest.Write(ctx, marks, id+" "+by)
+	return smallstate.AbortRequest.Write(ctx, marks, id+" "+by)
 }
 
 // abortWantedBy reports who wants a restart to end; empty when nobody does.
 func abortWantedBy(ctx context.Context, marks odb.Marks, id string) (by string, err error) {
-	m, err := record.AbortRequest.Read(ctx, marks)
+	m, err := smallstate.AbortRequest.Read(ctx, marks)
 	if of, by, ok := strings.Cut(m.Value, " "); ok && of == id {
 		return by, err
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -60,7 +60,7 @@ type upgradeDriver struct {
 func (u *Upgrades) coordinate(ctx context.Context) error {
 	active := u.cfg.Member.cfg.Active
 	// Reading first spares a replicated ODB a write per poll.
-	if held, err := record.CoordinatorLease.Read(ctx, u.cfg.Store); err != nil || held.Left > 0 || !active() {
+	if held, err := smallstate.CoordinatorLease.Read(ctx, u.cfg.Store); err != nil || held.Left > 0 || !active() {
 		return err
 	}
 	lease, err := takeLease(ctx, u.cfg.Store, u.cfg.Node)

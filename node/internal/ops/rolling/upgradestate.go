@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -116,7 +116,7 @@ const (
 // readReport returns a member's report, which is empty if the member never wrote one.
 func readReport(ctx context.Context, marks odb.Marks, id string) (report, error) {
 	var r report
-	if _, err := record.UpgradeReport.For(id).Load(ctx, marks, &r); err != nil {
+	if _, err := smallstate.UpgradeReport.For(id).Load(ctx, marks, &r); err != nil {
 		return r, fmt.Errorf("read the upgrade report of member %s: %w", id, err)
 	}
 	return r, nil
@@ -129,7 +129,7 @@ func writeReport(ctx context.Context, marks odb.Marks, id string, r report) erro
 	if stored, err := readReport(ctx, marks, id); err != nil || stored.equal(r) {
 		return err
 	}
-	return record.UpgradeReport.For(id).Save(ctx, marks, r)
+	return smallstate.UpgradeReport.For(id).Save(ctx, marks, r)
 }
 
 // reportText truncates a text and replaces unprintable characters, so that JSON at most doubles it.

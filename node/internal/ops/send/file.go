@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -43,8 +43,8 @@ func (s Sender) acceptUpload(ctx context.Context, in upload) (uploaded, error) {
 }
 
 // sendFile writes on a node that consumes the channel, because a folder may exist on that node only.
-func (s Sender) sendFile(ctx context.Context, channel odb.Named[*odb.ChannelSpec], in Request) (channels.SentMessage, error) {
-	out := channels.SentMessage{File: in.File, Node: consumerOf(s.Consumers(ctx), channel.Name, s.Node)}
+func (s Sender) sendFile(ctx context.Context, channel odb.Named[*odb.ChannelSpec], in Request) (channelapi.SentMessage, error) {
+	out := channelapi.SentMessage{File: in.File, Node: consumerOf(s.Consumers(ctx), channel.Name, s.Node)}
 	one := upload{Channel: channel.Name, Name: in.File, Content: in.Content}
 	switch out.Node {
 	case "":
@@ -96,7 +96,7 @@ func (s Sender) writeFile(ctx context.Context, in upload) error {
 		return err
 	}
 	if err := file.CheckInputName(channel.S.File, in.Name); err != nil {
-		return endpoint.Reject(http.StatusUnprocessableEntity, channels.CodeFileName, "%v", err)
+		return endpoint.Reject(http.StatusUnprocessableEntity, channelapi.CodeFileName, "%v", err)
 	}
 	system, release, err := s.Files(channel.S.Connection)
 	if err == nil {
@@ -105,7 +105,7 @@ func (s Sender) writeFile(ctx context.Context, in upload) error {
 	}
 	switch {
 	case errors.Is(err, fs.ErrExist):
-		return endpoint.Reject(http.StatusConflict, channels.CodeFileExists, "the folder already has a file named %s; wait until the channel has moved it, or use another name", in.Name)
+		return endpoint.Reject(http.StatusConflict, channelapi.CodeFileExists, "the folder already has a file named %s; wait until the channel has moved it, or use another name", in.Name)
 	case err != nil:
 		return endpoint.Reject(http.StatusBadGateway, api.CodeUnavailable, "write %s to the connection %s: %v", in.Name, channel.S.Connection, err)
 	}

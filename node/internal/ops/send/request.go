@@ -13,25 +13,25 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
 const maxResponse = 1 << 20
 
 // request passes a request to the load balancer. It continues if the caller disconnects, until the channel's timeout.
-func (s Sender) request(ctx context.Context, channel odb.Named[*odb.ChannelSpec], in Request) (channels.SentMessage, error) {
+func (s Sender) request(ctx context.Context, channel odb.Named[*odb.ChannelSpec], in Request) (channelapi.SentMessage, error) {
 	r, err := newRequest(context.WithoutCancel(ctx), channel.S, in)
 	if err != nil {
-		return channels.SentMessage{}, err
+		return channelapi.SentMessage{}, err
 	}
 	if s.Route(r) != channel.ID {
-		return channels.SentMessage{}, endpoint.Reject(http.StatusUnprocessableEntity, channels.CodeOtherPath,
+		return channelapi.SentMessage{}, endpoint.Reject(http.StatusUnprocessableEntity, channelapi.CodeOtherPath,
 			"the method and path do not lead to channel %s, which handles %s %s", channel.Name, channel.S.Method, channel.S.Path)
 	}
 	w := &response{header: http.Header{}}
 	s.Traffic.ServeHTTP(w, r)
-	return channels.SentMessage{
+	return channelapi.SentMessage{
 		CID: in.CID, Status: cmp.Or(w.status, http.StatusOK), ContentType: w.header.Get("Content-Type"), Response: w.body, Truncated: w.truncated,
 	}, nil
 }
@@ -42,11 +42,11 @@ func newRequest(ctx context.Context, spec *odb.ChannelSpec, in Request) (*http.R
 		method = http.MethodPost
 	}
 	if !strings.HasPrefix(path, "/") || in.Path == "" && strings.Contains(path, "{") {
-		return nil, endpoint.Reject(http.StatusUnprocessableEntity, channels.CodeOtherPath, "a path of the form %s is required, with a value for each parameter", spec.Path)
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, channelapi.CodeOtherPath, "a path of the form %s is required, with a value for each parameter", spec.Path)
 	}
 	r, err := http.NewRequestWithContext(ctx, method, "https://localhost"+path, bytes.NewReader(in.Content))
 	if err != nil { // its text has the query, which can contain a secret
-		return nil, endpoint.Reject(http.StatusUnprocessableEntity, channels.CodeOtherPath, "the method or the path is not valid")
+		return nil, endpoint.Reject(http.StatusUnprocessableEntity, channelapi.CodeOtherPath, "the method or the path is not valid")
 	}
 	for name, value := range in.Headers {
 		if !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value) || namesClient(name) {

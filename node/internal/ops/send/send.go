@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -31,21 +31,21 @@ type Sender struct {
 
 // Request is one message with its origin.
 type Request struct {
-	channels.ChannelMessage
+	channelapi.ChannelMessage
 	Channel string
 	CID     string
 	Remote  string // the caller's address and port, to which allow_ips applies
 }
 
 // Send delivers a message. An HTTP response with an error status is a result, not an error.
-func (s Sender) Send(ctx context.Context, in Request) (channels.SentMessage, error) {
+func (s Sender) Send(ctx context.Context, in Request) (channelapi.SentMessage, error) {
 	channel, err := s.activeChannel(in.Channel)
 	if err != nil {
-		return channels.SentMessage{}, err
+		return channelapi.SentMessage{}, err
 	}
 	switch transport := channel.S.Transport; {
-	case len(in.Content) > channels.MaxMessage:
-		err = endpoint.Reject(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "%s", channels.SendMessage.TooLarge)
+	case len(in.Content) > channelapi.MaxMessage:
+		err = endpoint.Reject(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "%s", channelapi.SendMessage.TooLarge)
 	case in.Tool != "":
 		return s.callTool(ctx, channel, in)
 	case transport == odb.TransportHTTP && channel.S.Upgrade != odb.UpgradeWebSocket:
@@ -58,7 +58,7 @@ func (s Sender) Send(ctx context.Context, in Request) (channels.SentMessage, err
 		err = endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable,
 			"only HTTP, file and topic channels accept this, and no WebSocket servers; send the message at its source, or invoke the service %s", channel.S.Service)
 	}
-	return channels.SentMessage{}, err
+	return channelapi.SentMessage{}, err
 }
 
 // activeChannel returns a channel that is enabled and not paused.
@@ -74,24 +74,24 @@ func (s Sender) activeChannel(name string) (channel odb.Named[*odb.ChannelSpec],
 	channel.S = spec
 	channel.Definition, _ = snap.Get("channel", name)
 	if err := snap.CheckResumed("channel", name); err != nil {
-		return channel, endpoint.Reject(http.StatusConflict, channels.CodePaused, "%v", err)
+		return channel, endpoint.Reject(http.StatusConflict, channelapi.CodePaused, "%v", err)
 	}
 	switch {
 	case !spec.Enabled:
 		err = endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "channel %s is disabled; enable it first", name)
 	case snap.ChannelControls()[channel.ID].Paused:
-		err = endpoint.Reject(http.StatusConflict, channels.CodePaused, "channel %s is paused; resume it first", name)
+		err = endpoint.Reject(http.StatusConflict, channelapi.CodePaused, "channel %s is paused; resume it first", name)
 	}
 	return channel, err
 }
 
-func (s Sender) publish(ctx context.Context, channel odb.Named[*odb.ChannelSpec], in Request) (channels.SentMessage, error) {
+func (s Sender) publish(ctx context.Context, channel odb.Named[*odb.ChannelSpec], in Request) (channelapi.SentMessage, error) {
 	if !json.Valid(in.Content) {
-		return channels.SentMessage{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "a topic's message must be JSON")
+		return channelapi.SentMessage{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "a topic's message must be JSON")
 	}
 	if _, err := s.Publish(ctx, in.CID, channel.S.Topic.Name, api.Publish{Body: in.Content}); err != nil {
 		failure := service.AsError(err)
-		return channels.SentMessage{}, endpoint.Reject(failure.HTTPStatus(), failure.Code, "%s", failure.Message)
+		return channelapi.SentMessage{}, endpoint.Reject(failure.HTTPStatus(), failure.Code, "%s", failure.Message)
 	}
-	return channels.SentMessage{CID: in.CID}, nil
+	return channelapi.SentMessage{CID: in.CID}, nil
 }

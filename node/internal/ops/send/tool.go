@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,13 +18,13 @@ import (
 const protocolVersion = "2025-06-18"
 
 // callTool sends the request with which an agent calls a tool. The message's content is the arguments.
-func (s Sender) callTool(ctx context.Context, channel odb.Named[*odb.ChannelSpec], in Request) (channels.SentMessage, error) {
+func (s Sender) callTool(ctx context.Context, channel odb.Named[*odb.ChannelSpec], in Request) (channelapi.SentMessage, error) {
 	if channel.S.Body != odb.BodyMCP {
-		return channels.SentMessage{}, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "channel %s has no tools, because its body is not mcp; send a message without a tool", channel.Name)
+		return channelapi.SentMessage{}, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "channel %s has no tools, because its body is not mcp; send a message without a tool", channel.Name)
 	}
 	body, err := toolRequest(in.Tool, in.Content)
 	if err != nil {
-		return channels.SentMessage{}, err
+		return channelapi.SentMessage{}, err
 	}
 	headers := map[string]string{}
 	for name, value := range in.Headers {
@@ -75,19 +75,19 @@ type toolResponse struct {
 
 // toolResult returns nil for a body that is no JSON-RPC response, such as a rejection by the channel's security.
 // The result has a run only if that belongs to workflow.
-func toolResult(body []byte, workflow string) *channels.ToolResult {
+func toolResult(body []byte, workflow string) *channelapi.ToolResult {
 	var response toolResponse
 	if err := json.Unmarshal(body, &response); err != nil || response.Version == "" {
 		return nil
 	}
 	if response.Error != nil {
-		return &channels.ToolResult{Failed: true, Text: response.Error.Message}
+		return &channelapi.ToolResult{Failed: true, Text: response.Error.Message}
 	}
 	var texts []string
 	for _, part := range response.Result.Content {
 		texts = append(texts, part.Text)
 	}
-	out := &channels.ToolResult{Failed: response.Result.IsError, Text: strings.Join(texts, "\n")}
+	out := &channelapi.ToolResult{Failed: response.Result.IsError, Text: strings.Join(texts, "\n")}
 	var run struct {
 		Workflow string `json:"workflow"`
 		ID       string `json:"id"`

@@ -5,20 +5,20 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 func TestToolResult(t *testing.T) {
 	result := func(fields string) string { return `{"jsonrpc":"2.0","id":1,"result":{` + fields + `}}` }
 	for name, c := range map[string]struct {
 		body string
-		want *channels.ToolResult
+		want *channelapi.ToolResult
 	}{
-		"result":       {result(`"content":[{"text":"a"},{"text":"b"}],"structuredContent":{"id":7}`), &channels.ToolResult{Text: "a\nb"}},
-		"run":          {result(`"structuredContent":{"workflow":"orders.refund","id":"r1"}`), &channels.ToolResult{Run: "r1"}},
-		"other ID":     {result(`"structuredContent":{"id":"4711"}`), &channels.ToolResult{}},
-		"tool error":   {result(`"isError":true,"content":[{"text":"no: required"}]`), &channels.ToolResult{Failed: true, Text: "no: required"}},
-		"unknown tool": {`{"jsonrpc":"2.0","id":1,"error":{"code":-32602,"message":"unknown tool"}}`, &channels.ToolResult{Failed: true, Text: "unknown tool"}},
+		"result":       {result(`"content":[{"text":"a"},{"text":"b"}],"structuredContent":{"id":7}`), &channelapi.ToolResult{Text: "a\nb"}},
+		"run":          {result(`"structuredContent":{"workflow":"orders.refund","id":"r1"}`), &channelapi.ToolResult{Run: "r1"}},
+		"other ID":     {result(`"structuredContent":{"id":"4711"}`), &channelapi.ToolResult{}},
+		"tool error":   {result(`"isError":true,"content":[{"text":"no: required"}]`), &channelapi.ToolResult{Failed: true, Text: "no: required"}},
+		"unknown tool": {`{"jsonrpc":"2.0","id":1,"error":{"code":-32602,"message":"unknown tool"}}`, &channelapi.ToolResult{Failed: true, Text: "unknown tool"}},
 		"problem":      {`{"title":"Unauthorized","status":401}`, nil},
 		"truncated":    {`{"jsonrpc":"2.0","result":{"content":[{"te`, nil},
 	} {

@@ -10,7 +10,7 @@ import (
 	"text/template"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,7 +29,7 @@ var (
 )
 
 // Generate returns the package. The request's texts appear only in string literals.
-func Generate(in integrations.CodeRequest) (integrations.Code, error) {
+func Generate(in integrationapi.CodeRequest) (integrationapi.Code, error) {
 	var faults odb.Faults
 	if mainFiles[in.Language] == "" {
 		faults.Add("/language", "must be typescript or python")
@@ -38,9 +38,9 @@ func Generate(in integrations.CodeRequest) (integrations.Code, error) {
 		faults.Add("/target", "must be sql, http or file")
 	}
 	if err := faults.Err("generate starter code", in.Name); err != nil {
-		return integrations.Code{}, err
+		return integrationapi.Code{}, err
 	}
-	var out integrations.Code
+	var out integrationapi.Code
 	values := map[string]any{
 		"In": in, "Verb": verbs[in.Target], "Doc": docs[in.Target], "Service": in.Name + "." + verbs[in.Target],
 		"Failure": notInCode.ReplaceAllString(strings.ToLower(in.Name), "_") + ".api_failed",

@@ -9,13 +9,13 @@ import (
 	"testing"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/packages.json")
 
-func generated(t *testing.T, in integrations.CodeRequest) integrations.Code {
+func generated(t *testing.T, in integrationapi.CodeRequest) integrationapi.Code {
 	t.Helper()
 	code, err := Generate(in)
 	if err != nil {
@@ -28,11 +28,11 @@ func generated(t *testing.T, in integrations.CodeRequest) integrations.Code {
 func TestRecordedPackagesAreCurrent(t *testing.T) {
 	t.Parallel()
 	const file = "testdata/packages.json"
-	readings := integrations.CodeRequest{Name: "readings", Language: "typescript", Target: "http", Connection: "erp", WithChannel: true}
+	readings := integrationapi.CodeRequest{Name: "readings", Language: "typescript", Target: "http", Connection: "erp", WithChannel: true}
 	all := map[string]map[string]api.File{"typescript/readings": generated(t, readings).Files}
 	for language := range mainFiles {
 		for target := range verbs {
-			all[language+"/starter_"+target] = generated(t, integrations.CodeRequest{Name: "orders", Language: language, Target: target, Connection: "erp"}).Files
+			all[language+"/starter_"+target] = generated(t, integrationapi.CodeRequest{Name: "orders", Language: language, Target: target, Connection: "erp"}).Files
 		}
 	}
 	got, err := json.MarshalIndent(all, "", " ")
@@ -50,7 +50,7 @@ func TestTextsStayInLiterals(t *testing.T) {
 	literals := regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"`)
 	for language, file := range mainFiles {
 		for _, target := range []string{"sql", "http", "file"} {
-			code := generated(t, integrations.CodeRequest{Name: text, Language: language, Target: target, Connection: text}).Files[file].Text
+			code := generated(t, integrationapi.CodeRequest{Name: text, Language: language, Target: target, Connection: text}).Files[file].Text
 			if !strings.Contains(code, "ctx.conn."+target+`("a\"b'c\\d\n${e} */")`) || strings.Contains(literals.ReplaceAllString(code, ""), "b'c") {
 				t.Errorf("%s to %s:\n%s", language, target, code)
 			}
@@ -60,7 +60,7 @@ func TestTextsStayInLiterals(t *testing.T) {
 
 func TestUnknownChoicesAreInvalid(t *testing.T) {
 	t.Parallel()
-	for _, in := range []integrations.CodeRequest{{Language: "go", Target: "sql"}, {Language: "python", Target: "fax"}} {
+	for _, in := range []integrationapi.CodeRequest{{Language: "go", Target: "sql"}, {Language: "python", Target: "fax"}} {
 		if _, err := Generate(in); odb.KindOf(err) != odb.Invalid {
 			t.Errorf("%+v: %v", in, err)
 		}

@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/runtime/workflow"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -52,17 +52,17 @@ func approvalQueries(group odb.WorkflowCount, counts []odb.WorkflowCount) (queri
 }
 
 // itemOfApprovals lists the most urgent of found, which can have a run twice.
-func (l *listing) itemOfApprovals(group odb.WorkflowCount, found []workflow.Approval) todowire.TodoItem {
+func (l *listing) itemOfApprovals(group odb.WorkflowCount, found []workflow.Approval) todoapi.TodoItem {
 	slices.SortFunc(found, func(a, b workflow.Approval) int {
 		return cmp.Or(compareDeadlines(a.Due, b.Due), a.Since.Compare(b.Since), cmp.Compare(a.Run.ID, b.Run.ID))
 	})
 	found = slices.CompactFunc(found, func(a, b workflow.Approval) bool { return a.Run.ID == b.Run.ID })
-	item := itemOfRuns(group, todowire.KindApproval, todowire.ActionApprove)
+	item := itemOfRuns(group, todoapi.KindApproval, todoapi.ActionApprove)
 	for _, a := range found {
 		item.Since = instant.Earliest(item.Since, a.Since)
 		item.Due = instant.Earliest(item.Due, a.Due)
-		if len(item.Runs) < todowire.MaxEntries {
-			item.Runs = append(item.Runs, todowire.TodoRun{
+		if len(item.Runs) < todoapi.MaxEntries {
+			item.Runs = append(item.Runs, todoapi.TodoRun{
 				ID:       a.Run.ID,
 				Version:  a.Run.Version,
 				Since:    a.Since,

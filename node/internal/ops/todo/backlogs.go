@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/topics"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,11 +18,11 @@ func (l *listing) addOrphanedBacklogs(ctx context.Context) error {
 	orphans := slices.DeleteFunc(slices.Clone(all), func(s api.Subscription) bool { return s.State != api.SubscriptionOrphaned })
 	topics.NameDeleted(ctx, l.History, orphans)
 	for _, s := range orphans {
-		item := todowire.TodoItem{
-			Kind:    todowire.KindBacklog,
+		item := todoapi.TodoItem{
+			Kind:    todoapi.KindBacklog,
 			Subject: cmp.Or(s.Channel, s.FormerChannel, s.Topic, s.ID),
 			Count:   s.Depth + s.Delayed,
-			Action:  todowire.ActionMove,
+			Action:  todoapi.ActionMove,
 			Role:    odb.Admin,
 			Backlog: &s,
 		}
@@ -39,15 +39,15 @@ func (l *listing) addRestoredChannels(context.Context) error {
 	snap := l.Snapshot()
 	for _, channel := range odb.Each[*odb.ChannelSpec](snap) {
 		restored := snap.ChannelControls()[channel.ID].Restored
-		item := itemOfPause(todowire.PausedBacklog, channel.Name, restored.At, odb.Admin)
-		item.Lost = &todowire.TodoPeriod{From: restored.Backup, To: restored.At}
+		item := itemOfPause(todoapi.PausedBacklog, channel.Name, restored.At, odb.Admin)
+		item.Lost = &todoapi.TodoPeriod{From: restored.Backup, To: restored.At}
 		switch {
 		case restored.Messages > 0 && channel.S.Queued(): // otherwise it is orphaned
 			item.Count, item.Service = restored.Messages, channel.S.Service
 		case restored.Source:
-			item.Reason, item.Service = todowire.PausedSource, channel.S.Service
+			item.Reason, item.Service = todoapi.PausedSource, channel.S.Service
 		case restored.Messages == 0 && !restored.At.IsZero():
-			item.Kind, item.Action, item.Reason = todowire.KindRequestIDs, todowire.ActionReview, ""
+			item.Kind, item.Action, item.Reason = todoapi.KindRequestIDs, todoapi.ActionReview, ""
 		default:
 			continue
 		}

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -32,34 +32,34 @@ func (l *listing) addIntegrations(ctx context.Context) error {
 }
 
 // changedInputs returns items without a count, by service.
-func (l *listing) changedInputs(ctx context.Context) (map[string]*todowire.TodoItem, error) {
+func (l *listing) changedInputs(ctx context.Context) (map[string]*todoapi.TodoItem, error) {
 	changes, err := l.ChangedInputs(ctx)
-	items := map[string]*todowire.TodoItem{}
+	items := map[string]*todoapi.TodoItem{}
 	for name, change := range changes {
 		spec, deployed := odb.Find[*odb.ServiceSpec](l.Snapshot(), "service", name)
 		if !deployed {
 			continue
 		}
-		items[name] = &todowire.TodoItem{
-			Kind:    todowire.KindChangedInput,
+		items[name] = &todoapi.TodoItem{
+			Kind:    todoapi.KindChangedInput,
 			Subject: spec.Package,
 			Since:   change.At,
-			Action:  todowire.ActionEdit,
+			Action:  todoapi.ActionEdit,
 			Role:    odb.Developer,
 			Service: name,
-			Input:   &todowire.TodoInput{ID: change.Input, File: change.File, Missing: change.Missing},
+			Input:   &todoapi.TodoInput{ID: change.Input, File: change.File, Missing: change.Missing},
 		}
 	}
 	return items, err
 }
 
-func (l *listing) addRejectedRecords(ctx context.Context, changed map[string]*todowire.TodoItem) error {
+func (l *listing) addRejectedRecords(ctx context.Context, changed map[string]*todoapi.TodoItem) error {
 	counts, err := l.CountLetters(ctx)
 	if err != nil {
 		return err
 	}
 	owners := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(id string) bool { return !deadletter.IsRecordOwner(id) })
-	listed := min(len(owners), todowire.MaxItems)
+	listed := min(len(owners), todoapi.MaxItems)
 	l.omit(len(owners) - listed)
 	for _, owner := range owners[:listed] {
 		if err := l.addRecordsOf(ctx, owner, counts[owner], changed); err != nil {
@@ -71,11 +71,11 @@ func (l *listing) addRejectedRecords(ctx context.Context, changed map[string]*to
 
 // addRecordsOf adds an integration's rejected records, and counts those that lack fields for its changed input.
 // The records that it does not read count like the last one that it does.
-func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, changed map[string]*todowire.TodoItem) error {
-	own := &todowire.TodoItem{Kind: todowire.KindRejectedRecords, Action: todowire.ActionCorrect, Role: odb.Operator}
+func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, changed map[string]*todoapi.TodoItem) error {
+	own := &todoapi.TodoItem{Kind: todoapi.KindRejectedRecords, Action: todoapi.ActionCorrect, Role: odb.Operator}
 	last := own
 	var read, held int64
-	restoredAt := l.restoreTime(todowire.SourceIntegrations)
+	restoredAt := l.restoreTime(todoapi.SourceIntegrations)
 	unknown, _ := l.unknown() //nolint:errcheck // addOutcomes reports it
 	err := l.EachLetter(ctx, deadletter.Query{Owner: owner, Oldest: true}, func(d deadletter.Letter) bool {
 		if unknown.HoldsRecord(d.CID) { // settling its mail resends it
@@ -92,7 +92,7 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 			own.Service = cmp.Or(d.Service, own.Service)
 		}
 		if last == own && (!own.Restored || d.At.Before(restoredAt)) {
-			own.Records = append(own.Records, todowire.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason, Cause: ledger.CauseOf(record.Reason), Held: record.Held})
+			own.Records = append(own.Records, todoapi.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason, Cause: ledger.CauseOf(record.Reason), Held: record.Held})
 		}
 		last.Count++
 		last.Since = instant.Earliest(last.Since, d.At)
@@ -100,13 +100,13 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 			markRestored(own, restoredAt)
 		}
 		read++
-		return read < todowire.MaxEntries || change != nil && read < maxRecordsRead
+		return read < todoapi.MaxEntries || change != nil && read < maxRecordsRead
 	})
 	if err != nil || read == 0 {
 		return err
 	}
 	last.Count += max(count-read-held, 0)
-	own.Records = own.Records[:min(len(own.Records), todowire.MaxEntries)]
+	own.Records = own.Records[:min(len(own.Records), todoapi.MaxEntries)]
 	if own.Count > 0 {
 		l.add(*own, owner)
 	}
@@ -114,11 +114,11 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 }
 
 // mergeChangedInputs counts the messages that have failed on a changed input for that item, and removes their own.
-func mergeChangedInputs(items []todowire.TodoItem) []todowire.TodoItem {
-	out := []todowire.TodoItem{}
+func mergeChangedInputs(items []todoapi.TodoItem) []todoapi.TodoItem {
+	out := []todoapi.TodoItem{}
 	changed := map[string]int{} // positions in out, by service
 	for _, item := range items {
-		if item.Kind == todowire.KindChangedInput {
+		if item.Kind == todoapi.KindChangedInput {
 			changed[item.Service] = len(out)
 			out = append(out, item)
 		}
@@ -126,7 +126,7 @@ func mergeChangedInputs(items []todowire.TodoItem) []todowire.TodoItem {
 	for _, item := range items {
 		i, hasChanged := changed[item.Service]
 		switch {
-		case item.Kind == todowire.KindChangedInput:
+		case item.Kind == todoapi.KindChangedInput:
 		case hasChanged && item.Failure != nil && item.Failure.Sample.Code == codeInvalidRecord:
 			out[i].Count += item.Count
 			out[i].Since = instant.Earliest(out[i].Since, item.Since)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"signalbox.internal/node/internal/platform/instant"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -27,18 +27,18 @@ func (l *listing) addJobRuns(ctx context.Context) error {
 	return nil
 }
 
-func itemOfJobRuns(job string, runs []odb.Run) todowire.TodoItem {
-	item := todowire.TodoItem{
-		Kind:    todowire.KindJobRun,
+func itemOfJobRuns(job string, runs []odb.Run) todoapi.TodoItem {
+	item := todoapi.TodoItem{
+		Kind:    todoapi.KindJobRun,
 		Subject: job,
 		Count:   int64(len(runs)),
-		Action:  todowire.ActionSettle,
+		Action:  todoapi.ActionSettle,
 		Role:    odb.Operator,
 		Service: runs[0].Service,
 	}
-	for _, run := range runs[:min(len(runs), todowire.MaxEntries)] {
+	for _, run := range runs[:min(len(runs), todoapi.MaxEntries)] {
 		item.Since = instant.Earliest(item.Since, run.Finished)
-		item.JobRuns = append(item.JobRuns, todowire.TodoJobRun{ID: run.ID, Attempt: run.Attempt, Planned: run.Planned, Reason: run.Reason})
+		item.JobRuns = append(item.JobRuns, todoapi.TodoJobRun{ID: run.ID, Attempt: run.Attempt, Planned: run.Planned, Reason: run.Reason})
 	}
 	return item
 }

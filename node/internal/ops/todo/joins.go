@@ -3,7 +3,7 @@ package todo
 import (
 	"context"
 
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -14,15 +14,15 @@ func (l *listing) addJoinRequests(ctx context.Context) error {
 		if r.State != odb.JoinWaiting {
 			continue
 		}
-		l.add(todowire.TodoItem{
-			Kind:    todowire.KindJoinRequest,
+		l.add(todoapi.TodoItem{
+			Kind:    todoapi.KindJoinRequest,
 			Subject: r.Name,
 			Count:   1,
 			Since:   r.Asked,
 			Due:     r.Expires,
-			Action:  todowire.ActionApprove,
+			Action:  todoapi.ActionApprove,
 			Role:    odb.Admin,
-			Join:    &todowire.TodoJoin{ID: r.ID, Address: r.Addr, Code: r.Code},
+			Join:    &todoapi.TodoJoin{ID: r.ID, Address: r.Addr, Code: r.Code},
 		}, r.ID)
 	}
 	return err

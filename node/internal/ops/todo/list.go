@@ -19,9 +19,9 @@ import (
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
-	"signalbox.internal/node/wire/integrations"
-	todowire "signalbox.internal/node/wire/todo"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -35,7 +35,7 @@ type Sources struct {
 	Mask     func(text string) string // hides secrets
 
 	CountRuns  func(context.Context, ...odb.WorkflowState) ([]odb.WorkflowCount, error)
-	ListRuns   func(context.Context, workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)           // must redact them
+	ListRuns   func(context.Context, workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)         // must redact them
 	ShowRun    func(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error) // must redact it
 	RestoredAt func(context.Context) (time.Time, error)
 	Approvals  func(context.Context, odb.WorkflowQuery, content.Permission) ([]workflow.Approval, error)
@@ -52,10 +52,10 @@ type Sources struct {
 
 	CountLetters  func(context.Context) (map[string]int64, error) // by owner
 	EachLetter    func(context.Context, deadletter.Query, func(deadletter.Letter) bool) error
-	ChangedInputs func(context.Context) (map[string]integrations.ChangedInput, error)                                                         // by service
-	Removals      func(context.Context, content.Permission) (map[string]integrations.Removal, map[string]integrations.WithheldRemoval, error) // by service
+	ChangedInputs func(context.Context) (map[string]integrationapi.ChangedInput, error)                                                           // by service
+	Removals      func(context.Context, content.Permission) (map[string]integrationapi.Removal, map[string]integrationapi.WithheldRemoval, error) // by service
 
-	UnconfirmedKeys func(context.Context) (map[string]integrations.UnconfirmedKeys, error) // by service
+	UnconfirmedKeys func(context.Context) (map[string]integrationapi.UnconfirmedKeys, error) // by service
 
 	ClusterPause func() *api.ClusterPause
 	JobStates    func(context.Context) ([]odb.JobState, error)
@@ -81,16 +81,16 @@ type listing struct {
 	stopped map[string]int64 // the waiting messages of the stopped queues, by service; set by addFailedMessages
 
 	mu   sync.Mutex
-	list todowire.TodoList
+	list todoapi.TodoList
 }
 
 // List returns what a role may see of the list. It has content only if p grants it. A store that cannot be
 // read becomes a gap in the list.
-func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) todowire.TodoList {
+func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) todoapi.TodoList {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	l := &listing{Sources: s, permission: p, started: time.Now().UTC()}
-	l.unknown = sync.OnceValues(func() (outcomes.Unknown, error) { return s.Outcomes(ctx, todowire.MaxEntries, p) })
+	l.unknown = sync.OnceValues(func() (outcomes.Unknown, error) { return s.Outcomes(ctx, todoapi.MaxEntries, p) })
 	l.backlogs = sync.OnceValues(func() ([]api.Subscription, error) { return s.Subscriptions(ctx) })
 	l.restoredAt = sync.OnceValues(func() (time.Time, error) { return s.RestoredAt(ctx) })
 
@@ -98,33 +98,33 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	read := func(source string, add func(context.Context) error) {
 		readers.Go(func() {
 			if err := add(ctx); err != nil {
-				l.addGap(todowire.TodoGap{Source: source, Detail: s.Mask(err.Error())})
+				l.addGap(todoapi.TodoGap{Source: source, Detail: s.Mask(err.Error())})
 			}
 		})
 	}
-	read(todowire.SourceWorkflows, l.addApprovals)
-	read(todowire.SourceWorkflows, l.addStoppedRuns)
-	read(todowire.SourceOutcomes, l.addOutcomes)
-	read(todowire.SourceJobs, l.addJobRuns)
-	read(todowire.SourceMessages, l.addFailedMessages)
-	read(todowire.SourceMessages, l.addOrphanedBacklogs)
-	read(todowire.SourcePauses, l.addRestoredChannels)
-	read(todowire.SourcePauses, l.addRestoredJobs)
-	read(todowire.SourcePauses, l.addPositionResets)
-	read(todowire.SourceIntegrations, l.addIntegrations)
-	read(todowire.SourceIntegrations, l.addRemovals)
-	read(todowire.SourceIntegrations, l.addUnconfirmedKeys)
-	read(todowire.SourceSettings, l.addSettings)
-	read(todowire.SourcePauses, l.addPauses)
+	read(todoapi.SourceWorkflows, l.addApprovals)
+	read(todoapi.SourceWorkflows, l.addStoppedRuns)
+	read(todoapi.SourceOutcomes, l.addOutcomes)
+	read(todoapi.SourceJobs, l.addJobRuns)
+	read(todoapi.SourceMessages, l.addFailedMessages)
+	read(todoapi.SourceMessages, l.addOrphanedBacklogs)
+	read(todoapi.SourcePauses, l.addRestoredChannels)
+	read(todoapi.SourcePauses, l.addRestoredJobs)
+	read(todoapi.SourcePauses, l.addPositionResets)
+	read(todoapi.SourceIntegrations, l.addIntegrations)
+	read(todoapi.SourceIntegrations, l.addRemovals)
+	read(todoapi.SourceIntegrations, l.addUnconfirmedKeys)
+	read(todoapi.SourceSettings, l.addSettings)
+	read(todoapi.SourcePauses, l.addPauses)
 	if role.Includes(odb.Admin) {
-		read(todowire.SourceJoinRequests, l.addJoinRequests)
+		read(todoapi.SourceJoinRequests, l.addJoinRequests)
 	}
 	readers.Wait()
 	return l.finish(role)
 }
 
 // add adds an item. distinct tells it from others that a viewer could not tell it from.
-func (l *listing) add(item todowire.TodoItem, distinct string) {
+func (l *listing) add(item todoapi.TodoItem, distinct string) {
 	item.ID = idOf(item, distinct)
 	if item.AsOf.IsZero() {
 		item.AsOf = l.asOf(item)
@@ -135,7 +135,7 @@ func (l *listing) add(item todowire.TodoItem, distinct string) {
 }
 
 // asOf returns when the listing started, or a later time in the item, which another clock has recorded.
-func (l *listing) asOf(item todowire.TodoItem) time.Time {
+func (l *listing) asOf(item todoapi.TodoItem) time.Time {
 	latest := instant.Latest(l.started, item.Since)
 	for _, run := range item.Runs {
 		latest = instant.Latest(latest, run.Since)
@@ -146,16 +146,16 @@ func (l *listing) asOf(item todowire.TodoItem) time.Time {
 	return latest
 }
 
-func idOf(item todowire.TodoItem, distinct string) string {
+func idOf(item todoapi.TodoItem, distinct string) string {
 	parts := []string{item.Kind, item.Subject, item.Action, item.Reason, item.Step, distinct}
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
 }
 
 // addGap retains the first gap of each source.
-func (l *listing) addGap(gap todowire.TodoGap) {
+func (l *listing) addGap(gap todoapi.TodoGap) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !slices.ContainsFunc(l.list.Incomplete, func(g todowire.TodoGap) bool { return g.Source == gap.Source }) {
+	if !slices.ContainsFunc(l.list.Incomplete, func(g todoapi.TodoGap) bool { return g.Source == gap.Source }) {
 		l.list.Incomplete = append(l.list.Incomplete, gap)
 	}
 }
@@ -167,20 +167,20 @@ func (l *listing) omit(items int) {
 }
 
 // finish applies the role, the order and the limit.
-func (l *listing) finish(role odb.Role) todowire.TodoList {
+func (l *listing) finish(role odb.Role) todoapi.TodoList {
 	out := l.list
 	out.Items = withoutAskingMessages(mergeChangedInputs(out.Items))
 	l.markStoppedQueues(out.Items)
 	if !role.Includes(odb.Support) {
 		out.Items = onlyCounts(out.Items)
 	}
-	slices.SortFunc(out.Items, func(a, b todowire.TodoItem) int {
+	slices.SortFunc(out.Items, func(a, b todoapi.TodoItem) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), compareDeadlines(a.Due, b.Due), a.Since.Compare(b.Since), cmp.Compare(a.ID, b.ID))
 	})
-	listed := min(len(out.Items), todowire.MaxItems)
+	listed := min(len(out.Items), todoapi.MaxItems)
 	out.Omitted += len(out.Items) - listed
 	out.Items = out.Items[:listed]
-	slices.SortFunc(out.Incomplete, func(a, b todowire.TodoGap) int { return cmp.Compare(a.Source, b.Source) })
+	slices.SortFunc(out.Incomplete, func(a, b todoapi.TodoGap) int { return cmp.Compare(a.Source, b.Source) })
 	return out
 }
 

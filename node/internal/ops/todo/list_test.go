@@ -20,9 +20,9 @@ import (
 	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
-	todowire "signalbox.internal/node/wire/todo"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -42,7 +42,7 @@ func emptySources(t *testing.T, err error) Sources {
 		t.Fatal(snapErr)
 	}
 	return Sources{
-		UnconfirmedKeys: func(context.Context) (map[string]integrations.UnconfirmedKeys, error) { return nil, err },
+		UnconfirmedKeys: func(context.Context) (map[string]integrationapi.UnconfirmedKeys, error) { return nil, err },
 		Cluster:         "acme",
 		Snapshot:        func() *odb.Snapshot { return snap },
 		Mask:            strings.NewReplacer("s3cret", "•••").Replace,
@@ -57,8 +57,8 @@ func emptySources(t *testing.T, err error) Sources {
 		FailureGroups: func(context.Context) api.FailureGroups { return api.FailureGroups{} },
 		Subscriptions: constant([]api.Subscription{}, nil),
 		CountLetters:  constant(map[string]int64{}, err),
-		ChangedInputs: constant(map[string]integrations.ChangedInput{}, err),
-		Removals: func(context.Context, content.Permission) (map[string]integrations.Removal, map[string]integrations.WithheldRemoval, error) {
+		ChangedInputs: constant(map[string]integrationapi.ChangedInput{}, err),
+		Removals: func(context.Context, content.Permission) (map[string]integrationapi.Removal, map[string]integrationapi.WithheldRemoval, error) {
 			return nil, nil, err
 		},
 		ClusterPause: func() *api.ClusterPause { return nil },
@@ -81,7 +81,7 @@ func (s *Sources) setCounts(counts ...odb.WorkflowCount) {
 }
 
 // wantItems compares the list for an administrator, each item as "KIND ACTION SUBJECT COUNT".
-func wantItems(t *testing.T, s Sources, want ...string) []todowire.TodoItem {
+func wantItems(t *testing.T, s Sources, want ...string) []todoapi.TodoItem {
 	t.Helper()
 	list := s.List(t.Context(), odb.Admin, content.Permission{})
 	var got []string
@@ -136,20 +136,20 @@ func TestListIsBoundedAndOrdered(t *testing.T) {
 	t.Parallel()
 	s := emptySources(t, nil)
 	var counts []odb.WorkflowCount
-	for i := range todowire.MaxItems + 5 {
+	for i := range todoapi.MaxItems + 5 {
 		status := odb.WorkflowStatus{Workflow: fmt.Sprint("flow", i), State: odb.WorkflowFailed}
 		counts = append(counts, odb.WorkflowCount{WorkflowStatus: status, Runs: 1, Oldest: start.Add(-time.Duration(i))})
 	}
 	s.setCounts(counts...)
-	s.ListRuns = func(context.Context, workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
+	s.ListRuns = func(context.Context, workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
 		return api.List[api.WorkflowRun]{Items: make([]api.WorkflowRun, 50)}, nil
 	}
 	s.JoinRequests = constant([]odb.JoinRequest{{Name: "node-7", State: odb.JoinWaiting, Asked: start, Expires: start.Add(time.Hour)}}, nil)
 	list := s.List(t.Context(), odb.Admin, content.Permission{})
-	if len(list.Items) != todowire.MaxItems || list.Omitted != 6 {
-		t.Fatalf("%d items and %d omitted, want %d and 6", len(list.Items), list.Omitted, todowire.MaxItems)
+	if len(list.Items) != todoapi.MaxItems || list.Omitted != 6 {
+		t.Fatalf("%d items and %d omitted, want %d and 6", len(list.Items), list.Omitted, todoapi.MaxItems)
 	}
-	if first, second := list.Items[0], list.Items[1]; first.Subject != "node-7" || second.Subject != "flow204" || len(second.Runs) != todowire.MaxEntries {
+	if first, second := list.Items[0], list.Items[1]; first.Subject != "node-7" || second.Subject != "flow204" || len(second.Runs) != todoapi.MaxEntries {
 		t.Errorf("the list starts with %s and %s with %d runs, want the deadline, then the oldest", first.Subject, second.Subject, len(second.Runs))
 	}
 }
@@ -159,7 +159,7 @@ func TestPausedClusterIsFirst(t *testing.T) {
 	s := emptySources(t, nil)
 	s.ClusterPause = func() *api.ClusterPause { return &api.ClusterPause{Paused: true, Since: start.Add(time.Minute)} }
 	s.JoinRequests = constant([]odb.JoinRequest{{Name: "node-7", State: odb.JoinWaiting, Asked: start, Expires: start.Add(time.Hour)}}, nil)
-	if items := s.List(t.Context(), odb.Admin, content.Permission{}).Items; len(items) != 2 || items[0].Kind != todowire.KindPaused {
+	if items := s.List(t.Context(), odb.Admin, content.Permission{}).Items; len(items) != 2 || items[0].Kind != todoapi.KindPaused {
 		t.Errorf("got %+v, want the pause before the deadline", items)
 	}
 }
@@ -180,13 +180,13 @@ func TestOldestApprovalIsListedAmongMany(t *testing.T) {
 		return found, nil
 	}
 	item := wantItems(t, s, "approval approve buy 1500")[0]
-	if !item.Due.Equal(start.Add(time.Hour)) || len(item.Runs) != todowire.MaxEntries || item.Runs[0].ID != "0" || item.Runs[0].Ask != "Use •••?" {
+	if !item.Due.Equal(start.Add(time.Hour)) || len(item.Runs) != todoapi.MaxEntries || item.Runs[0].ID != "0" || item.Runs[0].Ask != "Use •••?" {
 		t.Errorf("got %+v, want the oldest run first, with its deadline and a masked question", item)
 	}
 }
 
 // unknownOutcomes returns a ledger with one unknown outcome, on which the message "held" of the service pay has failed.
-func unknownOutcomes(t *testing.T) *outcomes.Ledger {
+func unknownOutcomes(t *testing.T) *outcomes.Store {
 	t.Helper()
 	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")})
 	if err != nil {
@@ -198,7 +198,7 @@ func unknownOutcomes(t *testing.T) *outcomes.Ledger {
 	if err := db.ChangeOnces(t.Context(), []odb.OnceChange{{To: lost}}); err != nil {
 		t.Fatal(err)
 	}
-	return outcomes.New(outcomes.Config{Store: db, Now: time.Now, Log: slog.New(slog.DiscardHandler)})
+	return outcomes.New(outcomes.Config{ODB: db, Now: time.Now, Log: slog.New(slog.DiscardHandler)})
 }
 
 func TestMessagesOfAnOutcomeAreNotListedAgain(t *testing.T) {
@@ -249,7 +249,7 @@ func TestRecordsOfAChangedInputAreNotListedAgain(t *testing.T) {
 		return nil
 	}
 	wantItems(t, s, "rejected_records correct stock 2000")
-	change := integrations.ChangedInput{Missing: []string{"Qty"}, At: start.Add(time.Hour)}
-	s.ChangedInputs = constant(map[string]integrations.ChangedInput{"stock.run": change, "deleted.run": change}, nil)
+	change := integrationapi.ChangedInput{Missing: []string{"Qty"}, At: start.Add(time.Hour)}
+	s.ChangedInputs = constant(map[string]integrationapi.ChangedInput{"stock.run": change, "deleted.run": change}, nil)
 	wantItems(t, s, "rejected_records correct stock 3", "changed_input edit stock 1997")
 }

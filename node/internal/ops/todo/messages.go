@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -49,7 +49,7 @@ func (l *listing) addGapOf(groups api.FailureGroups) {
 	for _, g := range groups.Items {
 		listed += g.Count
 	}
-	gap := todowire.TodoGap{Source: todowire.SourceMessages, Nodes: groups.Coverage.Missing}
+	gap := todoapi.TodoGap{Source: todoapi.SourceMessages, Nodes: groups.Coverage.Missing}
 	switch {
 	case len(gap.Nodes) > 0:
 		gap.Detail = "no response from " + strings.Join(gap.Nodes, ", ")
@@ -97,8 +97,8 @@ func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknow
 	if count == 0 {
 		return
 	}
-	item := todowire.TodoItem{
-		Kind:    todowire.KindFailedMessages,
+	item := todoapi.TodoItem{
+		Kind:    todoapi.KindFailedMessages,
 		Subject: cmp.Or(g.Sample.Service, g.Sample.Channel, l.Cluster),
 		Count:   int64(count),
 		Since:   g.First,
@@ -109,17 +109,17 @@ func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknow
 		Failure: &g,
 	}
 	if count < g.Count {
-		item.Messages = own[:min(len(own), todowire.MaxEntries)]
+		item.Messages = own[:min(len(own), todoapi.MaxEntries)]
 	}
-	if g.Sample.Code == todowire.CodeHeldBack {
-		item.Action, item.Reason = todowire.ActionResend, todowire.ReasonHeldBack
+	if g.Sample.Code == todoapi.CodeHeldBack {
+		item.Action, item.Reason = todoapi.ActionResend, todoapi.ReasonHeldBack
 	}
-	item.Restored = g.Sample.Code == todowire.CodeRestored
-	markRestored(&item, l.restoreTime(todowire.SourceMessages))
+	item.Restored = g.Sample.Code == todoapi.CodeRestored
+	markRestored(&item, l.restoreTime(todoapi.SourceMessages))
 	if g.Sample.Orphaned {
-		item.Reason = todowire.ReasonOrphaned
+		item.Reason = todoapi.ReasonOrphaned
 	}
-	if item.Action == todowire.ActionFix {
+	if item.Action == todoapi.ActionFix {
 		item.Role = odb.Developer
 	}
 	l.add(item, g.Cause)
@@ -132,19 +132,19 @@ func actionFor(m api.Message) string {
 	unread := m.Transport == odb.TransportHTTP && m.Service == "" && !m.Input // such as a request that its node only forwarded
 	switch {
 	case m.Orphaned:
-		return todowire.ActionFix
-	case m.Code == todowire.CodeRestored:
-		return todowire.ActionResend
+		return todoapi.ActionFix
+	case m.Code == todoapi.CodeRestored:
+		return todoapi.ActionResend
 	case unread:
-		return todowire.ActionDiscard
+		return todoapi.ActionDiscard
 	case m.Diagnosis.Is(base.CauseConnectionReadOnly): // a setting must change, not the code
-		return todowire.ActionResend
+		return todoapi.ActionResend
 	case m.Diagnosis.Is(base.CauseResponseLost): // also if the service has thrown an error of its own
-		return todowire.ActionResend
+		return todoapi.ActionResend
 	case slices.Contains(inCode, m.Code):
-		return todowire.ActionFix
+		return todoapi.ActionFix
 	case slices.Contains(inData, m.Status):
-		return todowire.ActionCorrect
+		return todoapi.ActionCorrect
 	}
-	return todowire.ActionResend
+	return todoapi.ActionResend
 }

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"signalbox.internal/node/internal/runtime/outcomes"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -17,12 +17,12 @@ func (l *listing) addOutcomes(context.Context) error {
 		return err
 	}
 	for _, group := range unknown.Groups {
-		l.add(todowire.TodoItem{
-			Kind:       todowire.KindOutcome,
+		l.add(todoapi.TodoItem{
+			Kind:       todoapi.KindOutcome,
 			Subject:    cmp.Or(group.Service, l.Cluster),
 			Count:      group.Count,
 			Since:      group.Since,
-			Action:     todowire.ActionSettle,
+			Action:     todoapi.ActionSettle,
 			Role:       odb.Operator,
 			Service:    group.Service,
 			Connection: group.Connection,

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api/base"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +15,7 @@ import (
 // failures have paused continues when they are resolved, so it has no item of its own.
 func (l *listing) addPauses(ctx context.Context) error {
 	if p := l.ClusterPause(); p != nil {
-		item := itemOfPause(todowire.PausedCluster, l.Cluster, p.Since, odb.Admin)
+		item := itemOfPause(todoapi.PausedCluster, l.Cluster, p.Since, odb.Admin)
 		item.Count = int64(max(p.Waiting, 1))
 		item.Detail = p.Reason
 		item.Cause = p.Cause
@@ -33,7 +33,7 @@ func (l *listing) addPausedJobs(ctx context.Context) error {
 	for _, job := range odb.Each[*odb.JobSpec](l.Snapshot()) {
 		i := slices.IndexFunc(states, func(s odb.JobState) bool { return s.Job == job.ID })
 		if i >= 0 && job.S.Enabled {
-			item := itemOfPause(todowire.PausedJob, job.Name, states[i].Since, odb.Operator)
+			item := itemOfPause(todoapi.PausedJob, job.Name, states[i].Since, odb.Operator)
 			item.Detail = l.Mask(states[i].Why)
 			item.Cause = base.NewCause(base.CauseJobFailures)
 			l.add(item, "")
@@ -50,19 +50,19 @@ func (l *listing) addPausedBackups(ctx context.Context) error {
 	}
 	for _, s := range schedules {
 		if s.Paused && s.Enabled {
-			l.add(itemOfPause(todowire.PausedBackup, s.Name, since, odb.Admin), "")
+			l.add(itemOfPause(todoapi.PausedBackup, s.Name, since, odb.Admin), "")
 		}
 	}
 	return err
 }
 
-func itemOfPause(reason, subject string, since time.Time, role odb.Role) todowire.TodoItem {
-	return todowire.TodoItem{
-		Kind:    todowire.KindPaused,
+func itemOfPause(reason, subject string, since time.Time, role odb.Role) todoapi.TodoItem {
+	return todoapi.TodoItem{
+		Kind:    todoapi.KindPaused,
 		Subject: subject,
 		Count:   1,
 		Since:   since,
-		Action:  todowire.ActionResume,
+		Action:  todoapi.ActionResume,
 		Role:    role,
 		Reason:  reason,
 	}

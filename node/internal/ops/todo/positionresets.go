@@ -3,8 +3,8 @@ package todo
 import (
 	"context"
 
-	"signalbox.internal/node/wire/channels"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -21,14 +21,14 @@ func (l *listing) addPositionResets(ctx context.Context) error {
 		if reset == nil {
 			continue
 		}
-		l.add(todowire.TodoItem{
-			Kind:     todowire.KindPositionReset,
+		l.add(todoapi.TodoItem{
+			Kind:     todoapi.KindPositionReset,
 			Subject:  channel.Name,
 			Count:    1,
 			Since:    reset.Found,
-			Action:   todowire.ActionResume,
+			Action:   todoapi.ActionResume,
 			Role:     odb.Operator,
-			Position: &channels.PositionReset{ID: reset.ID, Table: reset.Table, Saved: reset.Saved, FellTo: reset.FellTo},
+			Position: &channelapi.PositionReset{ID: reset.ID, Table: reset.Table, Saved: reset.Saved, FellTo: reset.FellTo},
 		}, "")
 	}
 	return nil

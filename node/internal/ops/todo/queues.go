@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/model"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -38,22 +38,22 @@ func (l *listing) stoppedQueues(ctx context.Context, groups []api.FailureGroup) 
 }
 
 // markStoppedQueues gives their reason to the items for which a stopped queue waits.
-func (l *listing) markStoppedQueues(items []todowire.TodoItem) {
+func (l *listing) markStoppedQueues(items []todoapi.TodoItem) {
 	for i, item := range items {
 		waiting, stopped := l.stopped[item.Service]
-		stops := item.Kind == todowire.KindOutcome || item.Kind == todowire.KindFailedMessages
-		if stopped && stops && item.Reason != todowire.ReasonOrphaned {
-			items[i].Reason, items[i].Waiting = todowire.ReasonQueueStopped, waiting
+		stops := item.Kind == todoapi.KindOutcome || item.Kind == todoapi.KindFailedMessages
+		if stopped && stops && item.Reason != todoapi.ReasonOrphaned {
+			items[i].Reason, items[i].Waiting = todoapi.ReasonQueueStopped, waiting
 		}
 	}
 }
 
 // rank orders first the pause that other actions must wait for, and then the items that hold up other messages.
-func rank(item todowire.TodoItem) int {
+func rank(item todoapi.TodoItem) int {
 	switch {
-	case item.Kind == todowire.KindPaused && item.Reason == todowire.PausedCluster:
+	case item.Kind == todoapi.KindPaused && item.Reason == todoapi.PausedCluster:
 		return 0
-	case item.Reason == todowire.ReasonQueueStopped:
+	case item.Reason == todoapi.ReasonQueueStopped:
 		return 1
 	}
 	return 2

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/wire/integrations"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -17,12 +17,12 @@ func (l *listing) addRemovals(ctx context.Context) error {
 		if !deployed {
 			continue
 		}
-		l.add(todowire.TodoItem{
-			Kind:    todowire.KindRemoval,
+		l.add(todoapi.TodoItem{
+			Kind:    todoapi.KindRemoval,
 			Subject: spec.Package,
 			Count:   removal.Absent,
 			Since:   removal.At,
-			Action:  todowire.ActionConfirm,
+			Action:  todoapi.ActionConfirm,
 			Role:    odb.Operator,
 			Service: name,
 			Removal: &removal,
@@ -33,12 +33,12 @@ func (l *listing) addRemovals(ctx context.Context) error {
 		if !deployed {
 			continue
 		}
-		l.add(todowire.TodoItem{
-			Kind:     todowire.KindNotRemoved,
+		l.add(todoapi.TodoItem{
+			Kind:     todoapi.KindNotRemoved,
 			Subject:  spec.Package,
 			Count:    1,
 			Since:    notice.At,
-			Action:   todowire.ActionReview,
+			Action:   todoapi.ActionReview,
 			Role:     odb.Operator,
 			Service:  name,
 			Withheld: &notice,
@@ -48,14 +48,14 @@ func (l *listing) addRemovals(ctx context.Context) error {
 }
 
 // withoutAskingMessages omits the failed messages that the decision on a removal resends or discards.
-func withoutAskingMessages(items []todowire.TodoItem) []todowire.TodoItem {
+func withoutAskingMessages(items []todoapi.TodoItem) []todoapi.TodoItem {
 	asks := map[string]bool{}
 	for _, item := range items {
 		if item.Removal != nil {
 			asks[item.Service] = true
 		}
 	}
-	return slices.DeleteFunc(items, func(item todowire.TodoItem) bool {
-		return item.Failure != nil && asks[item.Service] && item.Failure.Sample.Code == integrations.CodeRemovalUnconfirmed
+	return slices.DeleteFunc(items, func(item todoapi.TodoItem) bool {
+		return item.Failure != nil && asks[item.Service] && item.Failure.Sample.Code == integrationapi.CodeRemovalUnconfirmed
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/storage/pause"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -13,14 +13,14 @@ import (
 func (l *listing) restoreTime(source string) time.Time {
 	at, err := l.restoredAt()
 	if err != nil {
-		l.addGap(todowire.TodoGap{Source: source, Detail: l.Mask(err.Error())})
+		l.addGap(todoapi.TodoGap{Source: source, Detail: l.Mask(err.Error())})
 	}
 	return at
 }
 
 // markRestored limits an item to its messages or records that predate a restore, if it has any. Sending those anyway
 // must not apply to later ones, which are listed afterwards.
-func markRestored(item *todowire.TodoItem, restoredAt time.Time) {
+func markRestored(item *todoapi.TodoItem, restoredAt time.Time) {
 	if item.Since.Before(restoredAt) {
 		item.Restored, item.AsOf = true, restoredAt
 	}
@@ -30,8 +30,8 @@ func markRestored(item *todowire.TodoItem, restoredAt time.Time) {
 func (l *listing) addRestoredJobs(ctx context.Context) error {
 	states, err := l.JobStates(ctx)
 	for _, job := range pause.HeldJobs(l.Snapshot(), states) {
-		item := itemOfPause(todowire.PausedSource, job.Name, job.Since, odb.Admin)
-		item.Lost = &todowire.TodoPeriod{To: job.Since}
+		item := itemOfPause(todoapi.PausedSource, job.Name, job.Since, odb.Admin)
+		item.Lost = &todoapi.TodoPeriod{To: job.Since}
 		l.add(item, "job")
 	}
 	return err

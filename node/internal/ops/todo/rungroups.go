@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/platform/instant"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,14 +24,14 @@ func (l *listing) groupRuns(counts []odb.WorkflowCount) []odb.WorkflowCount {
 		merged[c.WorkflowStatus] = c
 	}
 	groups := slices.SortedFunc(maps.Values(merged), func(a, b odb.WorkflowCount) int { return a.Oldest.Compare(b.Oldest) })
-	listed := min(len(groups), todowire.MaxItems)
+	listed := min(len(groups), todoapi.MaxItems)
 	l.omit(len(groups) - listed)
 	return groups[:listed]
 }
 
 // itemOfRuns returns an item without its runs.
-func itemOfRuns(group odb.WorkflowCount, kind, action string) todowire.TodoItem {
-	return todowire.TodoItem{
+func itemOfRuns(group odb.WorkflowCount, kind, action string) todoapi.TodoItem {
+	return todoapi.TodoItem{
 		Kind:    kind,
 		Subject: group.Workflow,
 		Count:   group.Runs,

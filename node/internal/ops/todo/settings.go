@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/api/merge"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,15 +16,15 @@ func (l *listing) addSettings(ctx context.Context) error {
 		if merge.IsProtected(s.Definition.Kind) {
 			role = odb.Admin
 		}
-		l.add(todowire.TodoItem{
-			Kind:    todowire.KindSetting,
+		l.add(todoapi.TodoItem{
+			Kind:    todoapi.KindSetting,
 			Subject: s.Definition.Name,
 			Count:   int64(1 + len(s.Further)),
-			Action:  todowire.ActionReview,
+			Action:  todoapi.ActionReview,
 			Role:    role,
 			Reason:  s.Code,
 			Detail:  s.Reason,
-			Setting: &todowire.TodoSetting{
+			Setting: &todoapi.TodoSetting{
 				Kind: s.Definition.Kind, Field: s.Field, Pinned: s.Pinned, Adoptable: s.Safe != "", Other: s.Other, Integrations: s.Integrations,
 			},
 		}, s.Definition.ID+s.Field)

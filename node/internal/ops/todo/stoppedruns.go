@@ -8,8 +8,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/wire"
-	todowire "signalbox.internal/node/wire/todo"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -60,12 +60,12 @@ func (l *listing) addParkedRuns(ctx context.Context, group odb.WorkflowCount) er
 	if len(own) == 0 {
 		return nil
 	}
-	item := itemOfRuns(group, todowire.KindParkedRun, parkedAction(group))
+	item := itemOfRuns(group, todoapi.KindParkedRun, parkedAction(group))
 	item.Count = max(item.Count-int64(len(runs)-len(own)), int64(len(own)))
 	item.Reason = group.Reason
 	item.Runs = listedRuns(own)
 	item.NotDeployed = l.needsNewName(item)
-	if item.Action == todowire.ActionFix {
+	if item.Action == todoapi.ActionFix {
 		item.Role = odb.Developer
 	}
 	l.add(item, "")
@@ -75,11 +75,11 @@ func (l *listing) addParkedRuns(ctx context.Context, group odb.WorkflowCount) er
 func parkedAction(group odb.WorkflowCount) string {
 	switch {
 	case group.Step == "": // the workflow's function cannot continue
-		return todowire.ActionFix
+		return todoapi.ActionFix
 	case group.Reason == api.ParkedUnknown, group.Reason == api.ParkedTooLarge:
-		return todowire.ActionSettle
+		return todoapi.ActionSettle
 	}
-	return todowire.ActionRetry
+	return todoapi.ActionRetry
 }
 
 func (l *listing) addFailedRuns(ctx context.Context, group odb.WorkflowCount, handled int) error {
@@ -87,7 +87,7 @@ func (l *listing) addFailedRuns(ctx context.Context, group odb.WorkflowCount, ha
 	if err != nil {
 		return err
 	}
-	item := itemOfRuns(group, todowire.KindFailedRuns, todowire.ActionRerun)
+	item := itemOfRuns(group, todoapi.KindFailedRuns, todoapi.ActionRerun)
 	item.Runs = listedRuns(slices.DeleteFunc(runs, func(r api.WorkflowRun) bool { return r.Reason != "" }))
 	item.NotDeployed = l.needsNewName(item)
 	restored, restoreErr := l.RestoredAt(ctx)
@@ -112,9 +112,9 @@ func (l *listing) errorOfRun(ctx context.Context, workflow, id string) (string, 
 }
 
 // needsNewName reports whether an item's runs can continue only under another workflow's name.
-func (l *listing) needsNewName(item todowire.TodoItem) bool {
+func (l *listing) needsNewName(item todoapi.TodoItem) bool {
 	_, deployed := l.Snapshot().Get("service", item.Service)
-	return !deployed && slices.ContainsFunc(item.Runs, func(r todowire.TodoRun) bool { return slices.Contains(r.Actions, api.RunMigrate) })
+	return !deployed && slices.ContainsFunc(item.Runs, func(r todoapi.TodoRun) bool { return slices.Contains(r.Actions, api.RunMigrate) })
 }
 
 func (l *listing) addPausedRuns(ctx context.Context, group odb.WorkflowCount) error {
@@ -122,8 +122,8 @@ func (l *listing) addPausedRuns(ctx context.Context, group odb.WorkflowCount) er
 	if err != nil {
 		return err
 	}
-	item := itemOfRuns(group, todowire.KindPaused, todowire.ActionResume)
-	item.Reason = todowire.PausedRuns
+	item := itemOfRuns(group, todoapi.KindPaused, todoapi.ActionResume)
+	item.Reason = todoapi.PausedRuns
 	item.Runs = listedRuns(runs)
 	l.add(item, "")
 	return nil
@@ -131,12 +131,12 @@ func (l *listing) addPausedRuns(ctx context.Context, group odb.WorkflowCount) er
 
 // readRuns returns the newest runs of a group, with up to extra more than an item lists.
 func (l *listing) readRuns(ctx context.Context, group odb.WorkflowCount, extra int) ([]api.WorkflowRun, error) {
-	page, err := l.ListRuns(ctx, workflows.ListWorkflowRunsInput{
+	page, err := l.ListRuns(ctx, workflowapi.ListWorkflowRunsInput{
 		Workflow: group.Workflow,
 		State:    string(group.State),
 		Step:     group.Step,
 		Reason:   group.Reason,
-		Limit:    wire.Limit(min(todowire.MaxEntries+extra, maxRunsRead)),
+		Limit:    wire.Limit(min(todoapi.MaxEntries+extra, maxRunsRead)),
 	})
 	if group.State == odb.WorkflowParked { // an empty step does not restrict the query
 		page.Items = slices.DeleteFunc(page.Items, func(r api.WorkflowRun) bool { return r.Step != group.Step })
@@ -144,9 +144,9 @@ func (l *listing) readRuns(ctx context.Context, group odb.WorkflowCount, extra i
 	return page.Items, err
 }
 
-func listedRuns(runs []api.WorkflowRun) (out []todowire.TodoRun) {
-	for _, r := range runs[:min(len(runs), todowire.MaxEntries)] {
-		out = append(out, todowire.TodoRun{
+func listedRuns(runs []api.WorkflowRun) (out []todoapi.TodoRun) {
+	for _, r := range runs[:min(len(runs), todoapi.MaxEntries)] {
+		out = append(out, todoapi.TodoRun{
 			ID:      r.ID,
 			Version: r.Version,
 			Since:   r.Updated,

@@ -3,7 +3,7 @@ package todo
 import (
 	"context"
 
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -15,18 +15,18 @@ func (l *listing) addUnconfirmedKeys(ctx context.Context) error {
 		if !deployed {
 			continue
 		}
-		item := todowire.TodoItem{
-			Kind:        todowire.KindUnconfirmedKeys,
+		item := todoapi.TodoItem{
+			Kind:        todoapi.KindUnconfirmedKeys,
 			Subject:     spec.Package,
 			Count:       int64(question.Keys),
 			Since:       question.Since,
-			Action:      todowire.ActionConfirm,
+			Action:      todoapi.ActionConfirm,
 			Role:        odb.Operator,
 			Service:     name,
 			Unconfirmed: &question,
 		}
 		if inputs := question.Inputs; inputs != nil {
-			item.Kind, item.Reason, item.Count = todowire.KindAffectedInputs, question.Reason, int64(max(len(inputs.Items), 1))
+			item.Kind, item.Reason, item.Count = todoapi.KindAffectedInputs, question.Reason, int64(max(len(inputs.Items), 1))
 		}
 		l.add(item, "")
 	}

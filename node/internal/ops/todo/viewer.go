@@ -2,13 +2,13 @@ package todo
 
 import (
 	"signalbox.internal/node/internal/platform/instant"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // onlyCounts reduces items to what findings and summaries show a viewer, and merges those that are then equal.
 // It names the fields to retain, so that a new field is hidden by default.
-func onlyCounts(items []todowire.TodoItem) []todowire.TodoItem {
-	out := []todowire.TodoItem{}
+func onlyCounts(items []todoapi.TodoItem) []todoapi.TodoItem {
+	out := []todoapi.TodoItem{}
 	positions := map[string]int{}
 	for _, item := range items {
 		id := idOf(item, "")
@@ -18,7 +18,7 @@ func onlyCounts(items []todowire.TodoItem) []todowire.TodoItem {
 			continue
 		}
 		positions[id] = len(out)
-		out = append(out, todowire.TodoItem{
+		out = append(out, todoapi.TodoItem{
 			ID:      id,
 			Kind:    item.Kind,
 			Subject: item.Subject,

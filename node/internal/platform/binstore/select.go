@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"path/filepath"
 
+	"signalbox.internal/node/api/release"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb/hostfs"
 )
@@ -68,7 +69,7 @@ func (s *Store) choose(state *State, installed string, log *slog.Logger) Binary 
 		state.Abandon(err.Error())
 	}
 	runnable := func(b Binary) bool {
-		if b.SHA256 == "" || CompareVersions(b.Version, installed) <= 0 {
+		if b.SHA256 == "" || release.Compare(b.Version, installed) <= 0 {
 			return false
 		}
 		err := s.Verify(b.SHA256)
@@ -96,7 +97,7 @@ func (s *Store) checkAttempt(state State, installed string) error {
 	switch {
 	case state.Starts >= MaxStarts:
 		return fmt.Errorf("version %s failed to start %d times", to.Version, state.Starts)
-	case CompareVersions(to.Version, installed) < 0:
+	case release.Compare(to.Version, installed) < 0:
 		return fmt.Errorf("the installed version %s is newer than %s", installed, to.Version)
 	}
 	return s.Verify(to.SHA256)

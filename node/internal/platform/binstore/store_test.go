@@ -152,17 +152,6 @@ func TestSelect(t *testing.T) {
 	}
 }
 
-func TestCompareVersions(t *testing.T) {
-	ascending := []string{"dev", "1.0.0-rc1", "1.0.0", "1.0.0+99.gfffffff", "1.0.0+258.g0123abc.dirty", "v1.2.0", "1.10.0+1.g0000000"}
-	for i, a := range ascending {
-		for j, b := range ascending {
-			if got, want := CompareVersions(a, b), min(max(i-j, -1), 1); got != want {
-				t.Errorf("CompareVersions(%s, %s) = %d, want %d", a, b, got, want)
-			}
-		}
-	}
-}
-
 func TestPlatformOf(t *testing.T) {
 	self, err := os.Open(os.Args[0])
 	if err != nil {

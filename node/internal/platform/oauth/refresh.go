@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -62,12 +62,12 @@ func digest(text string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-func (s *source) grantRecord() record.Record[stored] {
+func (s *source) grantRecord() smallstate.Record[stored] {
 	key := entryKey
 	if s.usesConsent() {
 		key = consentKey
 	}
-	return record.Record[stored]{Cursor: record.OAuthGrant.For(s.def.ID), Key: key}
+	return smallstate.Record[stored]{Cursor: smallstate.OAuthGrant.For(s.def.ID), Key: key}
 }
 
 // refresh obtains a successor of the access token old, and calls finish once. Only one node at a
@@ -121,11 +121,11 @@ func (s *source) refresh(ctx context.Context, old string, finish func(grant, err
 }
 
 // lock is the right to use the refresh token.
-func (s *source) lock() record.Lock {
+func (s *source) lock() smallstate.Lock {
 	request := s.def.S.TokenTimeout.Std()
-	return record.Lock{
-		Lease: record.OAuthLease.For(s.def.ID), Store: s.m.cfg.Leases, TTL: request + 3*storeTimeout,
-		Retry: record.RetryEvery(lockPoll), MaxWait: request + storeTimeout, ReleaseTimeout: storeTimeout,
+	return smallstate.Lock{
+		Lease: smallstate.OAuthLease.For(s.def.ID), Store: s.m.cfg.Leases, TTL: request + 3*storeTimeout,
+		Retry: smallstate.RetryEvery(lockPoll), MaxWait: request + storeTimeout, ReleaseTimeout: storeTimeout,
 	}
 }
 
@@ -151,7 +151,7 @@ func (s *source) read(ctx context.Context) (stored, error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	state, err := s.grantRecord().Load(ctx, s.m.cfg.Cursors)
-	if err != nil && !record.IsDamaged(err) {
+	if err != nil && !smallstate.IsDamaged(err) {
 		return stored{}, fmt.Errorf("access the refresh token in the ODB: %w", err)
 	}
 	return state, nil
@@ -184,7 +184,7 @@ func (s *source) relock(ctx context.Context, lock *odb.Lease, state stored) erro
 	}
 	*lock = next
 	current, err := s.grantRecord().Load(ctx, s.m.cfg.Cursors)
-	if err != nil && !record.IsDamaged(err) {
+	if err != nil && !smallstate.IsDamaged(err) {
 		return err
 	}
 	found := current.Origin != ""

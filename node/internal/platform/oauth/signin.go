@@ -18,7 +18,7 @@ import (
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/api/failure"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -126,7 +126,7 @@ func (m *Manager) Finish(ctx context.Context, in SignIn, sealedFlow, response st
 		return Status{}, SignInError{err}
 	}
 	var state stored
-	err = record.WithLock(ctx, s.lock(), func(lock odb.Lease) (err error) {
+	err = smallstate.WithLock(ctx, s.lock(), func(lock odb.Lease) (err error) {
 		// Providers revoke the tokens of a code that is used twice.
 		if state, err = s.read(ctx); err != nil || state.Origin == digest(f.State) {
 			return err

@@ -7,12 +7,12 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api/base"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
 // originalTokens holds the digests of the refresh tokens that a test copy must not send.
-var originalTokens = record.Record[[]string]{Cursor: record.OriginalTokens, Key: "state", Title: "the list of the original cluster's refresh tokens"}
+var originalTokens = smallstate.Record[[]string]{Cursor: smallstate.OriginalTokens, Key: "state", Title: "the list of the original cluster's refresh tokens"}
 
 // checkOwnToken returns an error if a configured refresh token belongs to the original of this cluster.
 func (s *source) checkOwnToken(ctx context.Context, configured string) error {
@@ -51,12 +51,12 @@ func (c TestCopy) Detach(ctx context.Context) (names []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	ids, err := record.OAuthGrant.Suffixes(ctx, c.Cursors)
+	ids, err := smallstate.OAuthGrant.Suffixes(ctx, c.Cursors)
 	if err != nil {
 		return nil, err
 	}
 	for _, id := range ids {
-		state, err := record.Record[stored]{Cursor: record.OAuthGrant.For(id), Key: entryKey}.Load(ctx, c.Cursors)
+		state, err := smallstate.Record[stored]{Cursor: smallstate.OAuthGrant.For(id), Key: entryKey}.Load(ctx, c.Cursors)
 		if odb.KindOf(err) == odb.Unavailable { // an unreadable grant must not prevent the restore
 			return nil, err
 		}
@@ -66,7 +66,7 @@ func (c TestCopy) Detach(ctx context.Context) (names []string, err error) {
 		return nil, err
 	}
 	for _, id := range ids {
-		if err := record.OAuthGrant.For(id).Delete(ctx, c.Cursors); err != nil {
+		if err := smallstate.OAuthGrant.For(id).Delete(ctx, c.Cursors); err != nil {
 			return nil, err
 		}
 	}
@@ -121,7 +121,7 @@ func (c TestCopy) block(ctx context.Context, digests []string) error {
 	if len(digests) == 0 {
 		return nil
 	}
-	lock := record.Lock{Lease: record.OAuthLease.For("restore"), Store: c.Store, TTL: storeTimeout, Retry: record.RetryEvery(lockPoll)}
+	lock := smallstate.Lock{Lease: smallstate.OAuthLease.For("restore"), Store: c.Store, TTL: storeTimeout, Retry: smallstate.RetryEvery(lockPoll)}
 	return originalTokens.Update(ctx, c.Cursors, lock, func(known []string) []string {
 		all := slices.Concat(known, digests)
 		slices.Sort(all)

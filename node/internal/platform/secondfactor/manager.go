@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -72,9 +72,9 @@ func New(cfg Config) *Manager { return &Manager{cfg: cfg, accepted: map[string]a
 // Update reads an account, calls change and stores the result, excluding other updates on all nodes. It
 // stores nothing if change fails. change must not block.
 func (m *Manager) Update(ctx context.Context, name string, change func(*odb.Account, *State) error) (odb.Account, error) {
-	lock := record.Lock{Lease: record.AccountsLease, Store: m.cfg.Store, TTL: leaseTTL, Retry: retry, ReleaseTimeout: time.Second}
+	lock := smallstate.Lock{Lease: smallstate.AccountsLease, Store: m.cfg.Store, TTL: leaseTTL, Retry: retry, ReleaseTimeout: time.Second}
 	var account odb.Account
-	err := record.WithLock(ctx, lock, func(odb.Lease) (err error) {
+	err := smallstate.WithLock(ctx, lock, func(odb.Lease) (err error) {
 		account, err = m.update(ctx, name, change)
 		return err
 	})

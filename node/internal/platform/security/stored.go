@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/instant"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -27,7 +27,7 @@ type Stored struct {
 
 // Seal seals the credentials that are in clear, once every node has this version.
 func (s Stored) Seal(ctx context.Context) error {
-	mark, err := record.EncryptedRevision.Read(ctx, s.ODB)
+	mark, err := smallstate.EncryptedRevision.Read(ctx, s.ODB)
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (s Stored) Seal(ctx context.Context) error {
 		s.Log.InfoContext(ctx, "encrypted plaintext credentials", "component", "odb", "specs", did.Specs, "from_revision", first)
 		s.Sealed(fmt.Sprintf("history rewritten from revision %d on; hash of the newest revision was %s, is %s", first, did.Before, did.After))
 	}
-	return record.EncryptedRevision.Write(ctx, s.ODB, strconv.FormatInt(newest, 10))
+	return smallstate.EncryptedRevision.Write(ctx, s.ODB, strconv.FormatInt(newest, 10))
 }
 
 // reportedLately is how long a member counts as running after its last report.

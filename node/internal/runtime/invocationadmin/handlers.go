@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/invocations"
+	"signalbox.internal/node/wire/invocationapi"
 )
 
 // Invoker calls services.
@@ -41,7 +41,7 @@ func New(cfg Config) *Handlers {
 // Routes returns the operations with their handlers.
 func (h *Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(invocations.Invoke, h.invoke),
-		endpoint.Handle(invocations.ShowInvocation, h.showInvocation),
+		endpoint.Handle(invocationapi.Invoke, h.invoke),
+		endpoint.Handle(invocationapi.ShowInvocation, h.showInvocation),
 	}
 }

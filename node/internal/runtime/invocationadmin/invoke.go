@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/invocations"
+	"signalbox.internal/node/wire/invocationapi"
 	"signalbox.internal/odb"
 )
 
@@ -17,7 +17,7 @@ import (
 // service's, byte for byte; headers that it sets stay here, because they are
 // meant for the clients of a channel and not for this origin. With async it is
 // started, and the answer says under which id its outcome is.
-func (h *Handlers) invoke(c *endpoint.Call, in invocations.InvokeInput) (wire.Raw, error) {
+func (h *Handlers) invoke(c *endpoint.Call, in invocationapi.InvokeInput) (wire.Raw, error) {
 	input, err := c.ReadBody()
 	if err != nil {
 		return wire.Raw{}, err

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/instant"
-	"signalbox.internal/node/internal/platform/record"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,25 +20,25 @@ const (
 )
 
 // sum returns a + factor × b.
-func sum(a, b integrations.Counts, factor int64) integrations.Counts {
-	return integrations.Counts{
+func sum(a, b integrationapi.Counts, factor int64) integrationapi.Counts {
+	return integrationapi.Counts{
 		Read: a.Read + factor*b.Read, Written: a.Written + factor*b.Written, Skipped: a.Skipped + factor*b.Skipped, Rejected: a.Rejected + factor*b.Rejected,
 		Removed: a.Removed + factor*b.Removed, Repeated: a.Repeated + factor*b.Repeated,
 	}
 }
 
 // balanced counts a resent record as read once more if it no longer counts as rejected.
-func balanced(c integrations.Counts) integrations.Counts {
+func balanced(c integrationapi.Counts) integrationapi.Counts {
 	excess := min(c.Rejected, 0)
-	return sum(c, integrations.Counts{Read: excess, Rejected: excess}, -1)
+	return sum(c, integrationapi.Counts{Read: excess, Rejected: excess}, -1)
 }
 
 // activity is the stored summary of an integration's runs.
 type activity struct {
-	Name    string              `json:"name"`
-	Total   integrations.Counts `json:"total"`
-	Runs    []listedRun         `json:"runs"` // the most recently updated first
-	Changed *change             `json:"changed,omitempty"`
+	Name    string                `json:"name"`
+	Total   integrationapi.Counts `json:"total"`
+	Runs    []listedRun           `json:"runs"` // the most recently updated first
+	Changed *change               `json:"changed,omitempty"`
 
 	Unlisted time.Time `json:"unlisted,omitzero"` // the last update of a run that Runs no longer has
 	Deleted  deletion  `json:"deleted,omitzero"`  // of an earlier integration with this name
@@ -47,17 +47,17 @@ type activity struct {
 }
 
 type listedRun struct {
-	integrations.Run
-	Resent integrations.Counts `json:"resent,omitzero"` // the effect of its resent records
+	integrationapi.Run
+	Resent integrationapi.Counts `json:"resent,omitzero"` // the effect of its resent records
 }
 
-func (r listedRun) counts() integrations.Counts { return balanced(sum(r.Counts, r.Resent, 1)) }
+func (r listedRun) counts() integrationapi.Counts { return balanced(sum(r.Counts, r.Resent, 1)) }
 
 // update is a new state of a run or, if it has no state, the resend of one of its records.
 type update struct {
 	listedRun
-	counted integrations.Counts // what earlier updates have reported
-	version string              // of the service
+	counted integrationapi.Counts // what earlier updates have reported
+	version string                // of the service
 
 	input    *DeliveredInput // can be nil
 	replayOf string          // the run whose input it delivers again, if any
@@ -66,8 +66,8 @@ type update struct {
 // updates is what this node has yet to add to an activity.
 type updates struct {
 	list      []update
-	dropped   integrations.Counts // the effect of those that no longer fit into list
-	droppedAt time.Time           // the latest of them
+	dropped   integrationapi.Counts // the effect of those that no longer fit into list
+	droppedAt time.Time             // the latest of them
 	changed   *change
 	sample    *sample
 
@@ -170,14 +170,14 @@ func (l *Ledger) publish(a *attempt, state, failure string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	counted := a.published.Counts
-	a.published = integrations.Run{
+	a.published = integrationapi.Run{
 		ID: a.ID, State: state, CID: a.origin.CID, Node: l.cfg.Node, File: a.file, Started: a.Started.UTC(), Updated: l.cfg.Now().UTC(),
 		Counts: a.Counts, Error: failure, Invalid: a.invalid, Missing: a.missing, NotRemoved: a.notRemoved,
 	}
 	l.updatesOf(a.generation).add(update{
 		listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version, input: a.deliveredInput(state), replayOf: a.replayOf(),
 	})
-	if a.Bulk && state != integrations.RunRunning {
+	if a.Bulk && state != integrationapi.RunRunning {
 		l.flushSoon()
 	}
 }
@@ -193,7 +193,7 @@ func (l *Ledger) countResent(a *attempt) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.updatesOf(generation{record.Integration, a.revision}).add(update{listedRun: listedRun{
-		Run: integrations.Run{ID: record.Run}, Resent: integrations.Counts{Written: written, Skipped: resolved - written, Rejected: -resolved},
+		Run: integrationapi.Run{ID: record.Run}, Resent: integrationapi.Counts{Written: written, Skipped: resolved - written, Rejected: -resolved},
 	}})
 	l.flushSoon()
 }
@@ -211,7 +211,7 @@ func (l *Ledger) heartbeat() []generation {
 	defer l.mu.Unlock()
 	now := l.cfg.Now().UTC()
 	for _, a := range l.running {
-		if r := &a.published; r.State == integrations.RunRunning && now.Sub(r.Updated) > heartbeatEvery {
+		if r := &a.published; r.State == integrationapi.RunRunning && now.Sub(r.Updated) > heartbeatEvery {
 			r.Updated = now
 			l.updatesOf(a.generation).add(update{listedRun: listedRun{Run: *r}, counted: r.Counts})
 		}
@@ -231,7 +231,7 @@ func (l *Ledger) flush(ctx context.Context) error {
 	if len(generations) == 0 || l.cfg.ODBDown() {
 		return nil
 	}
-	return record.WithLock(ctx, l.activityLock(), func(lock odb.Lease) (failure error) {
+	return smallstate.WithLock(ctx, l.activityLock(), func(lock odb.Lease) (failure error) {
 		failed := map[string]bool{} // their later updates must wait
 		for _, g := range generations {
 			if failed[g.integration] {
@@ -274,7 +274,7 @@ func (l *Ledger) restore(g generation, taken *updates) {
 
 func (l *Ledger) merge(ctx context.Context, lock odb.Lease, g generation, p *updates) error {
 	s, id := activity{Name: g.integration}, digest(g.integration)
-	if _, err := l.read(ctx, record.IntegrationActivity, id, &s); err != nil {
+	if _, err := l.read(ctx, smallstate.IntegrationActivity, id, &s); err != nil {
 		return err
 	}
 	if s.Deleted.covers(g, l.cfg.Now()) {
@@ -290,13 +290,13 @@ func (l *Ledger) merge(ctx context.Context, lock odb.Lease, g generation, p *upd
 		if s.Changed != nil && p.sample != nil {
 			entry = entryOf(id, p.sample)
 		}
-		if err := record.IntegrationInput.Write(ctx, l.cfg.Cursors, lock, entry); err != nil {
+		if err := smallstate.IntegrationInput.Write(ctx, l.cfg.Cursors, lock, entry); err != nil {
 			return err
 		}
 	}
-	return record.IntegrationActivity.Write(ctx, l.cfg.Cursors, lock, entryOf(id, s))
+	return smallstate.IntegrationActivity.Write(ctx, l.cfg.Cursors, lock, entryOf(id, s))
 }
 
-func (l *Ledger) activityLock() record.Lock {
-	return record.Lock{Lease: record.ActivityLease, Store: l.cfg.Leases, TTL: 5 * time.Second, Retry: record.RetryEvery(50 * time.Millisecond)}
+func (l *Ledger) activityLock() smallstate.Lock {
+	return smallstate.Lock{Lease: smallstate.ActivityLease, Store: l.cfg.Leases, TTL: 5 * time.Second, Retry: smallstate.RetryEvery(50 * time.Millisecond)}
 }

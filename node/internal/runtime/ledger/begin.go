@@ -16,7 +16,7 @@ import (
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -64,7 +64,7 @@ type attempt struct {
 	lacksWrites    bool // a restore may have lost the keys of later input
 
 	mirror     *mirrorRun // set if its input is a complete one
-	notRemoved *integrations.NotRemoved
+	notRemoved *integrationapi.NotRemoved
 	habit      *endHabit // set at the end of its first text
 
 	// Only the operations of its call use these, so they need no lock.
@@ -72,7 +72,7 @@ type attempt struct {
 	compared int      // records
 	underWay []uint64 // the remembered keys of its latest write
 
-	published integrations.Run // guarded by Ledger.mu
+	published integrationapi.Run // guarded by Ledger.mu
 }
 
 type beginArgs struct {
@@ -188,7 +188,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	}
 	a.control.NoteBegin()
 	a.origin.Run, a.published.Counts = a.ID, a.Counts
-	l.publish(a, integrations.RunRunning, "")
+	l.publish(a, integrationapi.RunRunning, "")
 	l.mu.Lock()
 	l.running[c] = a
 	l.mu.Unlock()
@@ -361,11 +361,11 @@ func (l *Ledger) release(ctx context.Context, a *attempt) {
 	switch failure := a.call.Failure(); {
 	case a.ended:
 	case a.control.Stopped(), service.AsError(cause).Fault().Code == service.CodeCanceled:
-		l.publish(a, integrations.RunInterrupted, "")
+		l.publish(a, integrationapi.RunInterrupted, "")
 	case failure != nil && failure.Code == service.CodeMemory: // the script had no memory left to report that
-		l.publish(a, integrations.RunFailed, failure.Message)
+		l.publish(a, integrationapi.RunFailed, failure.Message)
 	default:
-		l.publish(a, integrations.RunFailed, "the call ended before the run; signalbox trace "+a.origin.CID+" shows why")
+		l.publish(a, integrationapi.RunFailed, "the call ended before the run; signalbox trace "+a.origin.CID+" shows why")
 	}
 	a.dirty = a.dirty || !a.ended
 	l.mu.Lock()

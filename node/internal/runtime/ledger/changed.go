@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/content"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -46,14 +46,14 @@ type sample struct {
 
 // change is the last input that lacked expected fields.
 type change struct {
-	integrations.ChangedInput
+	integrationapi.ChangedInput
 	Service string `json:"service"`
 	Version string `json:"version"`
 }
 
 // isResolvedBy reports whether a run shows that the input and the integration match again. c can be nil.
 func (c *change) isResolvedBy(u update) bool {
-	if c == nil || u.State != integrations.RunDone || len(u.Missing) > 0 || u.Updated.Before(c.At) {
+	if c == nil || u.State != integrationapi.RunDone || len(u.Missing) > 0 || u.Updated.Before(c.At) {
 		return false
 	}
 	return u.ID == c.Input || u.version != c.Version || u.Updated.Sub(c.At) > minChangeAge
@@ -69,7 +69,7 @@ func (l *Ledger) noteChange(a *attempt, missing []string, inputID string, s *sam
 	defer l.mu.Unlock()
 	p := l.updatesOf(a.generation)
 	p.sample, p.changed = s, &change{
-		ChangedInput: integrations.ChangedInput{Missing: a.missing, File: a.file, At: l.cfg.Now().UTC(), Input: inputID}, Service: a.Service, Version: a.origin.Version,
+		ChangedInput: integrationapi.ChangedInput{Missing: a.missing, File: a.file, At: l.cfg.Now().UTC(), Input: inputID}, Service: a.Service, Version: a.origin.Version,
 	}
 }
 
@@ -124,7 +124,7 @@ func inputOf(c *service.Call) Input {
 	return in
 }
 
-// Input returns a rejected record by its message ID, or the input of [integrations.Activity.Changed] by the ID or
+// Input returns a rejected record by its message ID, or the input of [integrationapi.Activity.Changed] by the ID or
 // correlation ID of its run. The error is NotFound for any other ID.
 func (l *Ledger) Input(ctx context.Context, integration, id string, permission content.Permission) (Input, error) {
 	const op = "read input"
@@ -135,7 +135,7 @@ func (l *Ledger) Input(ctx context.Context, integration, id string, permission c
 		return l.recordInput(ctx, integration, key, permission)
 	}
 	var s sample
-	found, err := l.read(ctx, record.IntegrationInput, digest(integration), &s)
+	found, err := l.read(ctx, smallstate.IntegrationInput, digest(integration), &s)
 	if err != nil {
 		return Input{}, err
 	}
@@ -170,9 +170,9 @@ func (l *Ledger) recordInput(ctx context.Context, integration, key string, permi
 }
 
 // Changes returns the unresolved changes of input, by service.
-func (l *Ledger) Changes(ctx context.Context) (map[string]integrations.ChangedInput, error) {
+func (l *Ledger) Changes(ctx context.Context) (map[string]integrationapi.ChangedInput, error) {
 	all, err := l.activities(ctx)
-	changes := map[string]integrations.ChangedInput{}
+	changes := map[string]integrationapi.ChangedInput{}
 	for _, s := range all {
 		if s.Changed != nil {
 			changes[s.Changed.Service] = s.Changed.ChangedInput

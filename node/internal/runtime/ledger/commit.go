@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -22,12 +22,12 @@ type (
 		IDs   []string `json:"ids"`
 	}
 	commitArgs struct {
-		Marks    []markList           `json:"marks"`
-		Rejected []rejection          `json:"rejected"`
-		Retained []string             `json:"retained"`
-		Counts   *integrations.Counts `json:"counts"`
-		Keys     outcomeKeys          `json:"keys"`
-		End      *ending              `json:"end"`
+		Marks    []markList             `json:"marks"`
+		Rejected []rejection            `json:"rejected"`
+		Retained []string               `json:"retained"`
+		Counts   *integrationapi.Counts `json:"counts"`
+		Keys     outcomeKeys            `json:"keys"`
+		End      *ending                `json:"end"`
 
 		Targets   json.RawMessage   `json:"targets"`
 		Responses map[string]string `json:"responses"`
@@ -191,7 +191,7 @@ func (l *Ledger) count(a *attempt, in commitArgs) {
 
 // checkpoint stores the progress, and returns an error if the run must not continue.
 func (l *Ledger) checkpoint(ctx context.Context, a *attempt, hasRejected bool) error {
-	l.publish(a, integrations.RunRunning, "")
+	l.publish(a, integrationapi.RunRunning, "")
 	if a.dirty && !l.saveLater(ctx, a) {
 		if err := l.saveRetrying(ctx, a); err != nil {
 			return unavailable(err)
@@ -235,7 +235,7 @@ func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
 	if a.dirty = a.stored || a.Bulk || mustNotRepeat && a.hasStableID(); a.dirty {
 		_ = l.saveWith(ctx, a.progress, l.writeInGroup) // retried in the background
 	}
-	l.publish(a, integrations.RunDone, "")
+	l.publish(a, integrationapi.RunDone, "")
 	l.listFile(ctx, a)
 	return nil
 }
@@ -247,7 +247,7 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *ending) {
 		_ = l.save(ctx, a.progress) // retried in the background, and before the next attempt
 	}
 	if a.control.Stopped() {
-		l.publish(a, integrations.RunInterrupted, "")
+		l.publish(a, integrationapi.RunInterrupted, "")
 		return
 	}
 	if e.Final {
@@ -257,14 +257,14 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *ending) {
 		l.noteChange(a, e.Missing, a.ID, l.sampleOf(a, e.Records))
 	}
 	a.invalid = l.citeInvalid(a, e.Records)
-	l.publish(a, integrations.RunFailed, l.visibleError(e))
+	l.publish(a, integrationapi.RunFailed, l.visibleError(e))
 }
 
 func (l *Ledger) visibleError(e *ending) string {
 	return textlimit.Bytes(l.cfg.Messages().MaskSecrets(*e.Error), maxReason)
 }
 
-// citeInvalid returns [integrations.Run.Invalid]. The run's error already describes a single record.
+// citeInvalid returns [integrationapi.Run.Invalid]. The run's error already describes a single record.
 func (l *Ledger) citeInvalid(a *attempt, records []rejection) (cited []string) {
 	const maxCited, maxBytes = 10, 250
 	for _, r := range records[:min(len(records), maxCited)] {

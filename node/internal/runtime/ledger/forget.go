@@ -6,7 +6,7 @@ import (
 	"maps"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/odb"
 )
@@ -55,15 +55,15 @@ func (l *Ledger) revisionOf(service string) int64 {
 // Each node deletes what its remaining attempts store afterwards.
 func (l *Ledger) Forget(ctx context.Context, integration string, revision int64) error {
 	id, store := digest(integration), l.cfg.Cursors
-	err := record.WithLock(ctx, l.activityLock(), func(lock odb.Lease) error {
+	err := smallstate.WithLock(ctx, l.activityLock(), func(lock odb.Lease) error {
 		l.mu.Lock()
 		maps.DeleteFunc(l.unsaved, func(_ string, p *progress) bool { return p.integration == integration })
 		l.mu.Unlock()
 		tombstone := entryOf(id, activity{Name: integration, Deleted: deletion{revision, l.cfg.Now()}})
 		return errors.Join(
-			record.IntegrationActivity.Write(ctx, store, lock, tombstone),
-			record.IntegrationInput.Write(ctx, store, lock, odb.CursorEntry{Key: entryKey(id)}),
-			record.IntegrationMirror.Write(ctx, store, lock, odb.CursorEntry{Key: entryKey(id)}),
+			smallstate.IntegrationActivity.Write(ctx, store, lock, tombstone),
+			smallstate.IntegrationInput.Write(ctx, store, lock, odb.CursorEntry{Key: entryKey(id)}),
+			smallstate.IntegrationMirror.Write(ctx, store, lock, odb.CursorEntry{Key: entryKey(id)}),
 		)
 	})
 	return errors.Join(err, writesCursor(integration).Delete(ctx, store), progressCursor(integration).Delete(ctx, store), l.cfg.Letters.DeleteRecords(ctx, integration))

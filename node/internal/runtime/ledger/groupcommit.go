@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -35,7 +35,7 @@ type commitGroups struct {
 
 // writeInGroup is like [Ledger.write], but the headers that arrive during one write share the next. Concurrent
 // messages therefore need fewer disk syncs, and a single one does not wait. It ignores the cancellation of ctx.
-func (l *Ledger) writeInGroup(ctx context.Context, cursor record.Cursor, entries []odb.CursorEntry) error {
+func (l *Ledger) writeInGroup(ctx context.Context, cursor smallstate.Cursor, entries []odb.CursorEntry) error {
 	ctx = context.WithoutCancel(ctx)
 	isLarge := func(e odb.CursorEntry) bool { return len(e.Value) > maxGroupedValue }
 	if len(entries) > maxJoinedEntries || slices.ContainsFunc(entries, isLarge) {

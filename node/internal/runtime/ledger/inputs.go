@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/instant"
-	"signalbox.internal/node/internal/platform/record"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -58,7 +58,7 @@ type Deliveries struct {
 
 // deliveredInput returns nil unless an attempt has something to add to [Deliveries].
 func (a *attempt) deliveredInput(state string) *DeliveredInput {
-	isDone := state == integrations.RunDone
+	isDone := state == integrationapi.RunDone
 	wrote := a.Counts.Written+a.Counts.Removed > 0 || a.Reached > 0 // a record counts only once all targets have it
 	if a.turn == nil || a.replay() != nil || !isDone && !wrote {
 		return nil
@@ -154,7 +154,7 @@ func (s *activity) deliveries() Deliveries {
 		return d
 	}
 	for _, r := range s.Runs {
-		if r.State == integrations.RunDone {
+		if r.State == integrationapi.RunDone {
 			d.Since = instant.Latest(d.Since, r.Updated)
 		}
 	}
@@ -193,7 +193,7 @@ func (d *Deliveries) countRejected(u update) {
 	}
 	for i := range d.Inputs {
 		in := &d.Inputs[i]
-		if in.Run == u.replayOf && u.State == integrations.RunDone {
+		if in.Run == u.replayOf && u.State == integrationapi.RunDone {
 			in.Replay, in.Rejected = u.ID, u.Counts.Rejected
 		}
 		if cmp.Or(in.Replay, in.Run) == u.ID {
@@ -240,7 +240,7 @@ func (l *Ledger) Deliveries(ctx context.Context) (map[string]Deliveries, error) 
 	for _, s := range all {
 		d := s.deliveries()
 		for _, r := range s.Runs {
-			if r.State == integrations.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor { // its node has stopped
+			if r.State == integrationapi.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor { // its node has stopped
 				d.Through = instant.Latest(d.Through, r.Updated)
 			}
 		}
@@ -253,13 +253,13 @@ func (l *Ledger) Deliveries(ctx context.Context) (map[string]Deliveries, error) 
 func (l *Ledger) UpdateDeliveries(ctx context.Context, integration string, change func(*Deliveries)) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	return record.WithLock(ctx, l.activityLock(), func(lock odb.Lease) error {
+	return smallstate.WithLock(ctx, l.activityLock(), func(lock odb.Lease) error {
 		s, id := activity{Name: integration}, digest(integration)
-		if _, err := l.read(ctx, record.IntegrationActivity, id, &s); err != nil {
+		if _, err := l.read(ctx, smallstate.IntegrationActivity, id, &s); err != nil {
 			return err
 		}
 		s.Deliveries = s.deliveries()
 		change(&s.Deliveries)
-		return record.IntegrationActivity.Write(ctx, l.cfg.Cursors, lock, entryOf(id, s))
+		return smallstate.IntegrationActivity.Write(ctx, l.cfg.Cursors, lock, entryOf(id, s))
 	})
 }

@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -183,7 +183,7 @@ func (l *Ledger) resumeIntent(ctx context.Context, a *attempt, out *begun) error
 	}
 	if err != nil {
 		a.ended = true
-		l.publish(a, integrations.RunFailed, l.visibleError(&ending{Error: new(service.AsError(err).Message)}))
+		l.publish(a, integrationapi.RunFailed, l.visibleError(&ending{Error: new(service.AsError(err).Message)}))
 		return err
 	}
 	out.Resumed, out.Targets = a.hasMarks(), a.Targets

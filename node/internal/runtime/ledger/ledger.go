@@ -17,7 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
@@ -162,13 +162,13 @@ func entryOf(id string, value any) odb.CursorEntry {
 	return odb.CursorEntry{Key: entryKey(id), Value: text}
 }
 
-func (l *Ledger) readPage(ctx context.Context, cursor record.Cursor, after string, limit int) ([]odb.CursorEntry, error) {
+func (l *Ledger) readPage(ctx context.Context, cursor smallstate.Cursor, after string, limit int) ([]odb.CursorEntry, error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	return cursor.Page(ctx, l.cfg.Cursors, after, limit)
 }
 
-func (l *Ledger) read(ctx context.Context, cursor record.Cursor, id string, into any) (found bool, err error) {
+func (l *Ledger) read(ctx context.Context, cursor smallstate.Cursor, id string, into any) (found bool, err error) {
 	page, err := l.readPage(ctx, cursor, id, 1)
 	if err != nil || len(page) == 0 || page[0].Key != entryKey(id) {
 		return false, err
@@ -178,7 +178,7 @@ func (l *Ledger) read(ctx context.Context, cursor record.Cursor, id string, into
 
 // write stores entries that have one writer at a time. Its lease only satisfies the store, and is replaced
 // when retention has removed it.
-func (l *Ledger) write(ctx context.Context, cursor record.Cursor, entries []odb.CursorEntry) (err error) {
+func (l *Ledger) write(ctx context.Context, cursor smallstate.Cursor, entries []odb.CursorEntry) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	l.mu.Lock()
@@ -189,7 +189,7 @@ func (l *Ledger) write(ctx context.Context, cursor record.Cursor, entries []odb.
 			return err
 		}
 	}
-	if fence, err = record.ProgressLease.For(odb.NewID()).Take(ctx, l.cfg.Leases, l.cfg.Node, time.Second); err != nil {
+	if fence, err = smallstate.ProgressLease.For(odb.NewID()).Take(ctx, l.cfg.Leases, l.cfg.Node, time.Second); err != nil {
 		return err
 	}
 	l.mu.Lock()

@@ -21,7 +21,7 @@ import (
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -233,7 +233,7 @@ func TestOnlyGettingFurtherIsProgress(t *testing.T) {
 func TestWithoutTheODB(t *testing.T) {
 	r := newRig(t)
 	for _, r.down = range []bool{false, true} {
-		r.must(r.attempt(r.message(strconv.FormatBool(r.down)), nil, nil, commitArgs{Marks: ids(0, 2), Counts: &integrations.Counts{Written: 1}, End: &ending{}}).err)
+		r.must(r.attempt(r.message(strconv.FormatBool(r.down)), nil, nil, commitArgs{Marks: ids(0, 2), Counts: &integrationapi.Counts{Written: 1}, End: &ending{}}).err)
 	}
 	if r.writes.Load() > 0 {
 		t.Errorf("single deliveries caused %d writes", r.writes.Load())
@@ -258,7 +258,7 @@ func (r *rig) wantForgotten() {
 	r.t.Helper()
 	all, err := r.ledger.Activities(r.t.Context())
 	r.must(err)
-	if a := all["stock"]; len(a.Runs) > 0 || a.Total != (integrations.Counts{}) || a.Unresolved > 0 || a.Changed != nil || r.entries() > 0 {
+	if a := all["stock"]; len(a.Runs) > 0 || a.Total != (integrationapi.Counts{}) || a.Unresolved > 0 || a.Changed != nil || r.entries() > 0 {
 		r.t.Errorf("got %+v and %d entries of progress; want nothing", a, r.entries())
 	}
 }
@@ -268,7 +268,7 @@ func TestAttemptsOutliveTheDeletion(t *testing.T) {
 	other := r.ledger
 	r.restart()
 	r.must(other.Forget(t.Context(), "stock", 2))
-	commit := commitArgs{Marks: ids(0, 1000), Counts: &integrations.Counts{Written: 2}, Rejected: []rejection{{ID: "x", Record: []byte("{}"), Missing: []string{"qty"}}}}
+	commit := commitArgs{Marks: ids(0, 1000), Counts: &integrationapi.Counts{Written: 2}, Rejected: []rejection{{ID: "x", Record: []byte("{}"), Missing: []string{"qty"}}}}
 	r.must(r.attempt(r.file("old", 1), nil, nil, commit).err)
 	r.ledger.store(t.Context(), testkit.Patience)
 	r.wantForgotten()
@@ -305,20 +305,20 @@ func TestTotalIsTheSumOfAllRuns(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		var stored activity
 		var pending updates
-		var want integrations.Counts
-		runs, open := map[string]integrations.Run{}, map[string]int64{}
+		var want integrationapi.Counts
+		runs, open := map[string]integrationapi.Run{}, map[string]int64{}
 		for step := range 1000 {
 			id, now := fmt.Sprint(random.IntN(10+10*int(seed))), time.Unix(int64(step), 0)
 			run, known := runs[id]
 			if open[id] > 0 && random.IntN(3) == 0 {
-				moved := integrations.Counts{Written: 1, Rejected: -1}
-				pending.add(update{listedRun: listedRun{Run: integrations.Run{ID: id}, Resent: moved}})
+				moved := integrationapi.Counts{Written: 1, Rejected: -1}
+				pending.add(update{listedRun: listedRun{Run: integrationapi.Run{ID: id}, Resent: moved}})
 				want, open[id] = sum(want, moved, 1), open[id]-1
 			} else {
 				if !known {
-					run = integrations.Run{ID: id, State: integrations.RunFailed, Started: now}
+					run = integrationapi.Run{ID: id, State: integrationapi.RunFailed, Started: now}
 				}
-				added, counted := integrations.Counts{Read: 6, Written: 3, Skipped: 2, Rejected: 1}, run.Counts
+				added, counted := integrationapi.Counts{Read: 6, Written: 3, Skipped: 2, Rejected: 1}, run.Counts
 				run.Counts, run.Updated = sum(counted, added, 1), now
 				pending.add(update{listedRun: listedRun{Run: run}, counted: counted})
 				runs[id], want, open[id] = run, sum(want, added, 1), open[id]+1

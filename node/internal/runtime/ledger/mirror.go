@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"maps"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const correctedSize = -1 // no file has it, so every later attempt of the run counts as a correction
@@ -79,7 +79,7 @@ func (l *Ledger) updateMirrorOf(ctx context.Context, a *attempt, change func(*mi
 	return nil
 }
 
-func (l *Ledger) withhold(ctx context.Context, a *attempt, why integrations.NotRemoved) {
+func (l *Ledger) withhold(ctx context.Context, a *attempt, why integrationapi.NotRemoved) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.notRemoved = &why
@@ -92,27 +92,27 @@ func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, 
 		return out, nil
 	}
 	if a.direct || a.file == "" && a.call.Job == nil {
-		l.withhold(ctx, a, integrations.NotRemoved{Reason: integrations.NotRemovedDirect})
+		l.withhold(ctx, a, integrationapi.NotRemoved{Reason: integrationapi.NotRemovedDirect})
 		return out, nil
 	}
 	a.mirror = &mirrorRun{size: fileSize(a.call)}
 	var listed activity
-	if _, err := l.read(ctx, record.IntegrationActivity, digest(a.integration), &listed); err != nil {
+	if _, err := l.read(ctx, smallstate.IntegrationActivity, digest(a.integration), &listed); err != nil {
 		return out, unavailable(err)
 	}
 	var reason string
 	err = l.updateMirrorOf(ctx, a, func(s *mirrorState) {
 		reason, out.Counted = whyNoRemoval(a, s, listed.Runs), s.Latest.Run == a.ID
 		out.Overtaken = s.hasOvertaken(a)
-		if reason == integrations.NotRemovedOutdated && a.replay() == nil { // a user has caused the other reasons knowingly
-			l.addNotice(a, s, integrations.NotRemoved{Reason: reason})
+		if reason == integrationapi.NotRemovedOutdated && a.replay() == nil { // a user has caused the other reasons knowingly
+			l.addNotice(a, s, integrationapi.NotRemoved{Reason: reason})
 		}
 	})
 	if err != nil {
 		return out, err
 	}
 	if reason != "" {
-		l.withhold(ctx, a, integrations.NotRemoved{Reason: reason})
+		l.withhold(ctx, a, integrationapi.NotRemoved{Reason: reason})
 	}
 	out.MayRemove = reason == ""
 	return out, nil
@@ -121,7 +121,7 @@ func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, 
 // notePartialWrite precedes the writes of an attempt that removes no rows. Of many such attempts, only the first stores it.
 func (l *Ledger) notePartialWrite(ctx context.Context, a *attempt) error {
 	var stored mirrorState
-	if _, err := l.read(ctx, record.IntegrationMirror, digest(a.integration), &stored); err != nil {
+	if _, err := l.read(ctx, smallstate.IntegrationMirror, digest(a.integration), &stored); err != nil {
 		return unavailable(err)
 	}
 	if stored.PartialWrite {
@@ -138,7 +138,7 @@ func (l *Ledger) noteWrite(ctx context.Context, a *attempt, rows rowCounts) (sta
 		stale, s.PartialWrite = s.staleTables(rows), false
 		ended, s.Question, s.Repeatable = s.Question, nil, nil
 		if ended != nil && a.call.Job != nil {
-			s.Repeatable = &question{TableID: ended.TableID, Digest: ended.Digest, Removal: integrations.Removal{ID: ended.ID, Absent: ended.Absent, At: ended.At}}
+			s.Repeatable = &question{TableID: ended.TableID, Digest: ended.Digest, Removal: integrationapi.Removal{ID: ended.ID, Absent: ended.Absent, At: ended.At}}
 		}
 		latest := mirrorInput{Run: a.ID, Time: a.read, Size: a.mirror.size, Rows: rows, Overtaken: s.hasOvertaken(a)}
 		if ended != nil && ended.Replay && a.replay() != nil { // each replay is a run of its own

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/content"
-	"signalbox.internal/node/internal/platform/record"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -91,7 +91,7 @@ type mirrorInput struct {
 }
 
 type question struct {
-	integrations.Removal
+	integrationapi.Removal
 	TableID string `json:"table_id"`
 	Digest  string `json:"digest,omitempty"` // of the absent keys
 	Service string `json:"service"`
@@ -99,7 +99,7 @@ type question struct {
 }
 
 type notice struct {
-	integrations.WithheldRemoval
+	integrationapi.WithheldRemoval
 	Service string `json:"service"`
 }
 
@@ -114,17 +114,17 @@ func (l *Ledger) updateMirror(ctx context.Context, integration string, change fu
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	own := l.activityLock()
-	own.Lease = record.MirrorLease.For(digest(integration))
-	return record.WithLock(ctx, own, func(lock odb.Lease) error {
+	own.Lease = smallstate.MirrorLease.For(digest(integration))
+	return smallstate.WithLock(ctx, own, func(lock odb.Lease) error {
 		var s mirrorState
 		id := digest(integration)
-		if _, err := l.read(ctx, record.IntegrationMirror, id, &s); err != nil {
+		if _, err := l.read(ctx, smallstate.IntegrationMirror, id, &s); err != nil {
 			return err
 		}
 		if err := change(&s); err != nil {
 			return err
 		}
-		return record.IntegrationMirror.Write(ctx, l.cfg.Cursors, lock, entryOf(id, s))
+		return smallstate.IntegrationMirror.Write(ctx, l.cfg.Cursors, lock, entryOf(id, s))
 	})
 }
 
@@ -155,10 +155,10 @@ func (l *Ledger) NoteSample(ctx context.Context, channel, file string) (undo fun
 }
 
 // Removals returns the open questions and the withheld removals, by service. Questions have examples only if p grants content.
-func (l *Ledger) Removals(ctx context.Context, p content.Permission) (map[string]integrations.Removal, map[string]integrations.WithheldRemoval, error) {
-	open, withheld := map[string]integrations.Removal{}, map[string]integrations.WithheldRemoval{}
+func (l *Ledger) Removals(ctx context.Context, p content.Permission) (map[string]integrationapi.Removal, map[string]integrationapi.WithheldRemoval, error) {
+	open, withheld := map[string]integrationapi.Removal{}, map[string]integrationapi.WithheldRemoval{}
 	for after := ""; ; {
-		page, err := l.readPage(ctx, record.IntegrationMirror, after, pageSize)
+		page, err := l.readPage(ctx, smallstate.IntegrationMirror, after, pageSize)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -189,7 +189,7 @@ func (l *Ledger) mayShowKeys(channel string, keys []string) bool {
 }
 
 // decide changes the state if id names its open question, and returns that without its examples.
-func (l *Ledger) decide(ctx context.Context, integration, id string, change func(*mirrorState)) (asked integrations.Removal, err error) {
+func (l *Ledger) decide(ctx context.Context, integration, id string, change func(*mirrorState)) (asked integrationapi.Removal, err error) {
 	err = l.updateMirror(ctx, integration, func(s *mirrorState) error {
 		if s.Question == nil || s.Question.ID != id {
 			return odb.Errorf(odb.Conflict, "decide the removal of", integration, "the question was already decided, or a later run has ended or replaced it; check signalbox todo")
@@ -204,7 +204,7 @@ func (l *Ledger) decide(ctx context.Context, integration, id string, change func
 
 // ConfirmRemoval lets the run that has asked a question remove those rows when it is resent. The
 // error is Conflict if the question is no longer open.
-func (l *Ledger) ConfirmRemoval(ctx context.Context, integration, id string) (integrations.Removal, error) {
+func (l *Ledger) ConfirmRemoval(ctx context.Context, integration, id string) (integrationapi.Removal, error) {
 	return l.decide(ctx, integration, id, func(s *mirrorState) {
 		confirmed := rowCounts{}
 		maps.Copy(confirmed, s.Latest.Confirmed)
@@ -218,7 +218,7 @@ func (l *Ledger) ConfirmRemoval(ctx context.Context, integration, id string) (in
 }
 
 // DeclineRemoval ends a question, and withdraws the confirmations of its run. Errors are as in [Ledger.ConfirmRemoval].
-func (l *Ledger) DeclineRemoval(ctx context.Context, integration, id string) (integrations.Removal, error) {
+func (l *Ledger) DeclineRemoval(ctx context.Context, integration, id string) (integrationapi.Removal, error) {
 	return l.decide(ctx, integration, id, (*mirrorState).endQuestion)
 }
 

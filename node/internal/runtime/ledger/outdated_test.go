@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // process runs a file of an integration that writes by key. It compares keys if the file is resent.
@@ -31,7 +31,7 @@ func (r *rig) process(name string, resend *resumable.Resend, end ending, keys ..
 		if resend != nil {
 			call("outdated", table, &found)
 		} else if end.Error == nil {
-			commit.Written, commit.Counts = []tableKeys{table}, &integrations.Counts{Written: int64(len(keys))}
+			commit.Written, commit.Counts = []tableKeys{table}, &integrationapi.Counts{Written: int64(len(keys))}
 		}
 		call("commit", commit, new(any))
 		return nil

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,8 +22,8 @@ const (
 	maxUnsaved    = 10_000    // beyond it, only runs with unsaved marks or rejections stay in memory
 )
 
-func progressCursor(integration string) record.Cursor {
-	return record.IntegrationProgress.For(digest(integration))
+func progressCursor(integration string) smallstate.Cursor {
+	return smallstate.IntegrationProgress.For(digest(integration))
 }
 
 func headerID(key string) string           { return "h" + key }
@@ -59,21 +59,21 @@ func (m marks) cut(limit int) marks {
 type header struct {
 	Alias string `json:"alias,omitempty"` // the key of the header that applies instead
 
-	ID        string              `json:"id"`
-	Service   string              `json:"service"`
-	CID       string              `json:"cid,omitempty"` // of the last attempt
-	File      string              `json:"file,omitempty"`
-	Time      time.Time           `json:"time"`
-	Started   time.Time           `json:"started"`
-	Updated   time.Time           `json:"updated"`
-	Bulk      bool                `json:"bulk,omitempty"` // of a file, job or rejected record
-	Done      bool                `json:"done,omitempty"`
-	Counts    integrations.Counts `json:"counts"`
-	Rejected  int                 `json:"rejected,omitempty"`  // stored rejections
-	Reached   int                 `json:"reached,omitempty"`   // the most marks that one attempt has passed
-	Tail      marks               `json:"tail,omitempty"`      // the marks that are in no chunk yet
-	Chunks    int                 `json:"chunks,omitempty"`    // entries with further marks
-	Allocated int                 `json:"allocated,omitempty"` // chunks, including those of an earlier run of the message
+	ID        string                `json:"id"`
+	Service   string                `json:"service"`
+	CID       string                `json:"cid,omitempty"` // of the last attempt
+	File      string                `json:"file,omitempty"`
+	Time      time.Time             `json:"time"`
+	Started   time.Time             `json:"started"`
+	Updated   time.Time             `json:"updated"`
+	Bulk      bool                  `json:"bulk,omitempty"` // of a file, job or rejected record
+	Done      bool                  `json:"done,omitempty"`
+	Counts    integrationapi.Counts `json:"counts"`
+	Rejected  int                   `json:"rejected,omitempty"`  // stored rejections
+	Reached   int                   `json:"reached,omitempty"`   // the most marks that one attempt has passed
+	Tail      marks                 `json:"tail,omitempty"`      // the marks that are in no chunk yet
+	Chunks    int                   `json:"chunks,omitempty"`    // entries with further marks
+	Allocated int                   `json:"allocated,omitempty"` // chunks, including those of an earlier run of the message
 
 	// Only if the integration overwrites by key.
 	Age     int64  `json:"age,omitempty"`      // see [ageState]
@@ -127,7 +127,7 @@ func (p *progress) hasUnsavedWork() bool {
 // The caller holds p.mu.
 func (l *Ledger) save(ctx context.Context, p *progress) error { return l.saveWith(ctx, p, l.write) }
 
-func (l *Ledger) saveWith(ctx context.Context, p *progress, write func(context.Context, record.Cursor, []odb.CursorEntry) error) error {
+func (l *Ledger) saveWith(ctx context.Context, p *progress, write func(context.Context, smallstate.Cursor, []odb.CursorEntry) error) error {
 	if l.cfg.ODBDown() {
 		return errODBDown
 	}

@@ -3,7 +3,7 @@ package ledger
 import (
 	"slices"
 
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // Without max_removed, a run asks above half of the rows, and above a tenth unless those are only a few.
@@ -18,8 +18,8 @@ const confirmedMargin = 10
 
 // evidence is what an attempt has found out about its input, and about the mirrored tables of one connection.
 type evidence struct {
-	Defect *integrations.NotRemoved `json:"defect"` // why the input may be incomplete; Tables is then empty
-	Tables []absentRows             `json:"tables"`
+	Defect *integrationapi.NotRemoved `json:"defect"` // why the input may be incomplete; Tables is then empty
+	Tables []absentRows               `json:"tables"`
 }
 
 // absentRows are the rows of a mirrored table that match no key of the input.
@@ -43,7 +43,7 @@ type unmatchedKey struct {
 
 // verdict permits a removal only if it is zero.
 type verdict struct {
-	withheld  *integrations.NotRemoved
+	withheld  *integrationapi.NotRemoved
 	overtaken bool        // another run has written since this one began to
 	ask       *absentRows // a user must confirm these
 }
@@ -59,7 +59,7 @@ func (s *mirrorState) judge(run string, e evidence) verdict {
 	}
 	for _, t := range e.Tables {
 		if key := s.unmatchedKeyOf(t); key != nil {
-			return verdict{withheld: &integrations.NotRemoved{Reason: integrations.NotRemovedUnmatched, Table: t.Table, Line: key.Line}}
+			return verdict{withheld: &integrationapi.NotRemoved{Reason: integrationapi.NotRemovedUnmatched, Table: t.Table, Line: key.Line}}
 		}
 	}
 	if i := slices.IndexFunc(e.Tables, s.needsConfirmation); i >= 0 {
@@ -105,7 +105,7 @@ func (in mirrorInput) isConfirmed(t absentRows) bool {
 	return t.Absent*100 <= in.Confirmed[t.ID]*(100+confirmedMargin)
 }
 
-// whyNoRemoval returns a reason of [integrations.NotRemoved] that is known before the input is read, or "".
+// whyNoRemoval returns a reason of [integrationapi.NotRemoved] that is known before the input is read, or "".
 // It assigns a waiting sample to its run.
 func whyNoRemoval(a *attempt, s *mirrorState, runs []listedRun) string {
 	if a.file == "" {
@@ -121,15 +121,15 @@ func whyNoRemoval(a *attempt, s *mirrorState, runs []listedRun) string {
 	wroteLater := func(r listedRun) bool { return r.ID != a.ID && r.Started.After(a.Started) && r.Counts.Written > 0 }
 	switch e := a.call.Exchange; {
 	case slices.Contains(s.Samples, sampleFile{Name: a.file, Run: a.ID}):
-		return integrations.NotRemovedSample
+		return integrationapi.NotRemovedSample
 	case !isLatest && isNewer, isResend && s.Latest.Run == "" && slices.ContainsFunc(runs, wroteLater):
-		return integrations.NotRemovedOutdated
+		return integrationapi.NotRemovedOutdated
 	case e != nil && e.Correction != nil, isLatest && s.Latest.Size != a.mirror.size:
 		s.Question = nil
 		if !isLatest { // an older file must not remove what it writes
 			s.Latest = mirrorInput{Run: a.ID, Time: a.read, Size: correctedSize}
 		}
-		return integrations.NotRemovedCorrection
+		return integrationapi.NotRemovedCorrection
 	}
 	return ""
 }

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // proofModel states the rules of the guide for one table and a job.
@@ -34,7 +34,7 @@ type proofInput struct {
 func randomProofInput(rng *rand.Rand, rows int64) proofInput {
 	in := proofInput{written: rng.IntN(6) == 0, unwritten: rng.IntN(3) == 0, overtaken: rng.IntN(8) == 0, added: rng.Int64N(60)}
 	if rng.IntN(8) == 0 {
-		in.defect = []string{integrations.NotRemovedEmpty, integrations.NotRemovedUnreadable}[rng.IntN(2)]
+		in.defect = []string{integrationapi.NotRemovedEmpty, integrationapi.NotRemovedUnreadable}[rng.IntN(2)]
 	}
 	in.absent = min(rows, []int64{0, 1, 10, 11, rows / 10, rows/10 + 1, rows / 2, rows/2 + 1}[rng.IntN(8)])
 	if rng.IntN(3) == 0 {
@@ -52,7 +52,7 @@ func (m *proofModel) outcome(in proofInput) string {
 	case in.overtaken:
 		return "retries"
 	case in.absent > 0 && (in.written || in.unwritten && m.altered):
-		return integrations.NotRemovedUnmatched
+		return integrationapi.NotRemovedUnmatched
 	case in.limit == nil && (share > 50 || share > 10 && in.absent > 10), in.limit != nil && *in.limit < 100 && share > float64(*in.limit):
 		return "asks"
 	}
@@ -67,13 +67,13 @@ func (m *proofModel) apply(outcome string, in proofInput) {
 		m.notice = ""
 	case "retries":
 	default:
-		m.notice, m.altered = outcome, m.altered || outcome == integrations.NotRemovedUnmatched
+		m.notice, m.altered = outcome, m.altered || outcome == integrationapi.NotRemovedUnmatched
 	}
 }
 
 func (in proofInput) evidence() evidence {
 	if in.defect != "" {
-		return evidence{Defect: &integrations.NotRemoved{Reason: in.defect}}
+		return evidence{Defect: &integrationapi.NotRemoved{Reason: in.defect}}
 	}
 	t := absentRows{ID: "t", Absent: in.absent, MaxRemoved: in.limit, Digest: fmt.Sprint("keys ", in.absent)}
 	if in.written {
@@ -108,7 +108,7 @@ func (r *rig) tryRemoval(run string, write mirrorStep, in proofInput) (outcome s
 		return err
 	}
 	if err := r.mirrorAttempt(jobRun(run), mirrorCall(`{"start":true}`, nil), write, overtake, mirrorCall(string(args), &permitted), finish); err != nil {
-		return map[string]string{integrations.CodeRemovalUnconfirmed: "asks", service.CodeBusy: "retries"}[service.AsError(err).Code]
+		return map[string]string{integrationapi.CodeRemovalUnconfirmed: "asks", service.CodeBusy: "retries"}[service.AsError(err).Code]
 	}
 	return outcome
 }
@@ -116,7 +116,7 @@ func (r *rig) tryRemoval(run string, write mirrorStep, in proofInput) (outcome s
 func TestARemovalNeedsProof(t *testing.T) {
 	r, rng := newRig(t), testkit.Rand(t)
 	m, seen := proofModel{rows: 200}, map[string]int{}
-	attempt := func(run int, write mirrorStep, in proofInput, want string) (integrations.Removal, integrations.WithheldRemoval) {
+	attempt := func(run int, write mirrorStep, in proofInput, want string) (integrationapi.Removal, integrationapi.WithheldRemoval) {
 		got := r.tryRemoval(strconv.Itoa(run), write, in)
 		questions, notices, err := r.ledger.Removals(t.Context(), content.Permission{})
 		r.must(err)

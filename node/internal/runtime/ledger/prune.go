@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 )
@@ -36,15 +36,15 @@ func (h *header) hasExpired(now time.Time, hasUnresolved func(*header) bool) boo
 
 // prune deletes the progress of runs that will not be attempted again. One node does so in each period.
 func (l *Ledger) prune(ctx context.Context) error {
-	digests, err := record.IntegrationProgress.Suffixes(ctx, l.cfg.Cursors)
+	digests, err := smallstate.IntegrationProgress.Suffixes(ctx, l.cfg.Cursors)
 	if err != nil {
 		return err
 	}
-	logs, err := record.IntegrationWrites.Suffixes(ctx, l.cfg.Cursors)
+	logs, err := smallstate.IntegrationWrites.Suffixes(ctx, l.cfg.Cursors)
 	if err != nil || len(digests)+len(logs) == 0 || l.cfg.Snapshot().Pause() != nil {
 		return err
 	}
-	if _, err := record.PruneLease.Take(ctx, l.cfg.Leases, odb.NewID(), pruneEvery-time.Minute); err != nil {
+	if _, err := smallstate.PruneLease.Take(ctx, l.cfg.Leases, odb.NewID(), pruneEvery-time.Minute); err != nil {
 		return err
 	}
 	unresolved, coverage := l.cfg.Messages().Unresolved(ctx)
@@ -55,17 +55,17 @@ func (l *Ledger) prune(ctx context.Context) error {
 	hasUnresolved := func(h *header) bool { return hasMessages(h.Service) || isFailedFile(h.FileChannel, h.FileMessage) }
 	err = l.pruneWrites(ctx, logs, hasMessages)
 	for _, id := range digests {
-		err = errors.Join(err, l.pruneCursor(ctx, record.IntegrationProgress.For(id), hasUnresolved))
+		err = errors.Join(err, l.pruneCursor(ctx, smallstate.IntegrationProgress.For(id), hasUnresolved))
 	}
 	return err
 }
 
-func (l *Ledger) pruneCursor(ctx context.Context, cursor record.Cursor, hasUnresolved func(*header) bool) error {
+func (l *Ledger) pruneCursor(ctx context.Context, cursor smallstate.Cursor, hasUnresolved func(*header) bool) error {
 	return l.deleteProgress(ctx, cursor, func(h *header) bool { return h.hasExpired(l.cfg.Now(), hasUnresolved) })
 }
 
 // deleteProgress deletes the selected headers with their chunks and responses.
-func (l *Ledger) deleteProgress(ctx context.Context, cursor record.Cursor, selected func(*header) bool) error {
+func (l *Ledger) deleteProgress(ctx context.Context, cursor smallstate.Cursor, selected func(*header) bool) error {
 	return l.eachHeaderPage(ctx, cursor, func(page map[string]*header) error {
 		var entries []odb.CursorEntry
 		for key, h := range page {
@@ -90,7 +90,7 @@ func (l *Ledger) deleteProgress(ctx context.Context, cursor record.Cursor, selec
 }
 
 // eachHeaderPage visits the readable headers of a cursor, by key.
-func (l *Ledger) eachHeaderPage(ctx context.Context, cursor record.Cursor, visit func(map[string]*header) error) error {
+func (l *Ledger) eachHeaderPage(ctx context.Context, cursor smallstate.Cursor, visit func(map[string]*header) error) error {
 	for after := headerID(""); strings.HasPrefix(after, headerID("")); {
 		page, err := l.readPage(ctx, cursor, after, pageSize)
 		if err != nil || len(page) == 0 {

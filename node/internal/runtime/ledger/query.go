@@ -8,18 +8,18 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
 // activities reads all activities. It omits a change whose rejected record has been resolved.
 func (l *Ledger) activities(ctx context.Context) (all []activity, _ error) {
 	for after := ""; ; {
-		page, err := l.readPage(ctx, record.IntegrationActivity, after, pageSize)
+		page, err := l.readPage(ctx, smallstate.IntegrationActivity, after, pageSize)
 		if err != nil {
 			return nil, err
 		}
@@ -50,7 +50,7 @@ func (l *Ledger) isResolvedRecord(ctx context.Context, id string) bool {
 
 // Activities returns the activity of each integration that has run, by name. Runs on other nodes appear within
 // a few seconds.
-func (l *Ledger) Activities(ctx context.Context) (map[string]integrations.Activity, error) {
+func (l *Ledger) Activities(ctx context.Context) (map[string]integrationapi.Activity, error) {
 	flushCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
 	_ = l.flush(flushCtx) // retried in the background
@@ -58,13 +58,13 @@ func (l *Ledger) Activities(ctx context.Context) (map[string]integrations.Activi
 	if err != nil {
 		return nil, err
 	}
-	out, unresolved := map[string]integrations.Activity{}, l.cfg.Letters.CurrentCounts(ctx)
+	out, unresolved := map[string]integrationapi.Activity{}, l.cfg.Letters.CurrentCounts(ctx)
 	for _, s := range all {
-		a := integrations.Activity{Total: balanced(s.Total), Unresolved: unresolved[deadletter.RecordOwner(s.Name)], Runs: []integrations.Run{}}
+		a := integrationapi.Activity{Total: balanced(s.Total), Unresolved: unresolved[deadletter.RecordOwner(s.Name)], Runs: []integrationapi.Run{}}
 		for _, r := range s.Runs {
 			r.Counts = r.counts()
-			if r.State == integrations.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor {
-				r.State = integrations.RunInterrupted
+			if r.State == integrationapi.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor {
+				r.State = integrationapi.RunInterrupted
 			}
 			a.Runs = append(a.Runs, r.Run)
 		}
@@ -91,9 +91,9 @@ func (q RejectedQuery) matches(d deadletter.Letter) bool {
 }
 
 // Rejected returns a page of rejected records.
-func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (integrations.RejectedRecords, error) {
+func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (integrationapi.RejectedRecords, error) {
 	const maxScanTime = 10 * time.Second
-	out, letters := integrations.RejectedRecords{Items: []integrations.RejectedRecord{}}, deadletter.Query{Integration: q.Integration}
+	out, letters := integrationapi.RejectedRecords{Items: []integrationapi.RejectedRecord{}}, deadletter.Query{Integration: q.Integration}
 	if q.After != "" {
 		var ok bool
 		if letters.AfterAt, letters.AfterKey, ok = messagelog.ParseLetterID(q.After); !ok {
@@ -117,9 +117,9 @@ func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (integrations.Re
 	return out, err
 }
 
-func recordOf(d deadletter.Letter) integrations.RejectedRecord {
+func recordOf(d deadletter.Letter) integrationapi.RejectedRecord {
 	r := d.Record
-	out := integrations.RejectedRecord{
+	out := integrationapi.RejectedRecord{
 		ID: messagelog.LetterID(d), Run: r.Run, At: d.At.UTC(), File: r.File, Line: r.Line, Count: r.Count, Stage: r.Stage, Reason: r.Reason,
 		Missing: r.Missing, Delivered: r.Delivered, Held: r.Held, Keys: keys{}, Cause: CauseOf(r.Reason),
 	}

@@ -7,7 +7,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -23,7 +23,7 @@ func (l *Ledger) checkRemoval(ctx context.Context, a *attempt, e evidence) (bool
 		return false, nil
 	}
 	var v verdict
-	var asked integrations.Removal
+	var asked integrationapi.Removal
 	err := l.updateMirrorOf(ctx, a, func(s *mirrorState) {
 		switch v = s.judge(a.ID, e); {
 		case v.withheld != nil:
@@ -32,7 +32,7 @@ func (l *Ledger) checkRemoval(ctx context.Context, a *attempt, e evidence) (bool
 				s.Question = nil
 			}
 		case v.ask != nil:
-			s.Question, s.Notice = l.newQuestion(a, s, *v.ask, integrations.RemovalTooMany), nil
+			s.Question, s.Notice = l.newQuestion(a, s, *v.ask, integrationapi.RemovalTooMany), nil
 			asked = s.Question.Removal
 		}
 	})
@@ -44,7 +44,7 @@ func (l *Ledger) checkRemoval(ctx context.Context, a *attempt, e evidence) (bool
 		return false, nil
 	case v.ask != nil:
 		a.control.NoteFinal()
-		return false, service.Errorf(http.StatusConflict, integrations.CodeRemovalUnconfirmed, "%s", describeQuestion(asked, v.ask.Doubt))
+		return false, service.Errorf(http.StatusConflict, integrationapi.CodeRemovalUnconfirmed, "%s", describeQuestion(asked, v.ask.Doubt))
 	}
 	if v.overtaken {
 		return false, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "another run may have written the mirrored table meanwhile, so no rows were removed; the run will be retried")
@@ -59,18 +59,18 @@ func (a *attempt) isWithheld() bool {
 }
 
 // addNotice retains the ID and time of a notice with the same reason, so that a frequent job's notice can be dismissed.
-func (l *Ledger) addNotice(a *attempt, s *mirrorState, why integrations.NotRemoved) {
-	added := integrations.WithheldRemoval{ID: digest(odb.NewID())[:8], Why: why, File: a.file, At: l.cfg.Now().UTC()}
+func (l *Ledger) addNotice(a *attempt, s *mirrorState, why integrationapi.NotRemoved) {
+	added := integrationapi.WithheldRemoval{ID: digest(odb.NewID())[:8], Why: why, File: a.file, At: l.cfg.Now().UTC()}
 	if earlier := s.Notice; earlier != nil && earlier.Why.Reason == why.Reason {
 		added.ID, added.At = earlier.ID, earlier.At
 	}
 	s.Notice = &notice{WithheldRemoval: added, Service: a.origin.Service}
-	s.MayAlterKeys = s.MayAlterKeys || why.Reason == integrations.NotRemovedUnmatched
+	s.MayAlterKeys = s.MayAlterKeys || why.Reason == integrationapi.NotRemovedUnmatched
 }
 
 func (l *Ledger) newQuestion(a *attempt, s *mirrorState, t absentRows, reason string) *question {
 	q := &question{TableID: t.ID, Digest: t.Digest, Service: a.origin.Service, Channel: a.origin.Channel}
-	q.Removal = integrations.Removal{
+	q.Removal = integrationapi.Removal{
 		ID: digest(odb.NewID())[:8], Reason: reason, Table: t.Table, Rows: max(s.Latest.Rows[t.ID], t.Absent), Absent: t.Absent,
 		File: a.file, CID: a.origin.CID, At: l.cfg.Now().UTC(), Replay: a.replay() != nil,
 	}
@@ -85,7 +85,7 @@ func (l *Ledger) newQuestion(a *attempt, s *mirrorState, t absentRows, reason st
 	return q
 }
 
-func describeQuestion(r integrations.Removal, doubt string) string {
+func describeQuestion(r integrationapi.Removal, doubt string) string {
 	if doubt != "" {
 		return fmt.Sprintf("the input lacks %d of the %d rows of the table %s, and may be incomplete (%s); its records are written, but no row was removed; check request.paging, and confirm or decline the removal in To do (signalbox todo)",
 			r.Absent, r.Rows, r.Table, textlimit.Bytes(doubt, maxExampleBytes))

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -120,11 +120,11 @@ func (l *Ledger) rereadRequest(ctx context.Context, a *attempt, seen requestEntr
 
 // replaceRequest stores the result of change, unless the entry is no longer as it was seen.
 func (l *Ledger) replaceRequest(ctx context.Context, a *attempt, seen requestEntry, change func() requestEntry) (replaced bool, err error) {
-	lock := record.Lock{
-		Lease: record.RequestLease.For(seen.Key), Store: l.cfg.Leases, Node: l.cfg.Node,
-		TTL: 2 * storeTimeout, MaxWait: 3 * storeTimeout, Retry: record.RetryEvery(requestLockPoll),
+	lock := smallstate.Lock{
+		Lease: smallstate.RequestLease.For(seen.Key), Store: l.cfg.Leases, Node: l.cfg.Node,
+		TTL: 2 * storeTimeout, MaxWait: 3 * storeTimeout, Retry: smallstate.RetryEvery(requestLockPoll),
 	}
-	err = record.WithLock(ctx, lock, func(odb.Lease) (err error) {
+	err = smallstate.WithLock(ctx, lock, func(odb.Lease) (err error) {
 		if _, replaced, err = l.rereadRequest(ctx, a, seen); err != nil || !replaced {
 			return err
 		}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // The resend of a synchronous request is held back if a retry by its sender has or may have delivered it.
@@ -16,7 +16,9 @@ const (
 	mayBeDelivered = "its sender may have delivered it with an identical request"
 )
 
-func isHeldBack(err error) bool { return err != nil && service.AsError(err).Code == todo.CodeHeldBack }
+func isHeldBack(err error) bool {
+	return err != nil && service.AsError(err).Code == todoapi.CodeHeldBack
+}
 
 // hold returns the call's error, unless the operator has corrected the request or sends it anyway.
 func (a *attempt) hold(reason string) error {
@@ -27,7 +29,7 @@ func (a *attempt) hold(reason string) error {
 		a.overrules = true
 		return nil
 	}
-	return service.Errorf(http.StatusUnprocessableEntity, todo.CodeHeldBack,
+	return service.Errorf(http.StatusUnprocessableEntity, todoapi.CodeHeldBack,
 		"it was held back, because %s; discard the message, or resend it anyway if the receiver lacks it", reason)
 }
 
@@ -63,7 +65,7 @@ func (l *Ledger) checkEqualRequests(ctx context.Context, a *attempt, entries []r
 
 // unrecordedCodes are the errors after which a request can lack a run although its sender tries again. It has not reached
 // the integration, or its node has failed before the ODB was available. A held resend replaces the original code.
-var unrecordedCodes = []string{service.CodeBusy, service.CodeDisabled, service.CodeNotFound, todo.CodeHeldBack}
+var unrecordedCodes = []string{service.CodeBusy, service.CodeDisabled, service.CodeNotFound, todoapi.CodeHeldBack}
 
 // checkUnrecorded checks a resend that has no run.
 func (l *Ledger) checkUnrecorded(ctx context.Context, a *attempt) error {

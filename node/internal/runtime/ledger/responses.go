@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -62,7 +62,7 @@ func (l *Ledger) responses(ctx context.Context, c *service.Call, args json.RawMe
 }
 
 // deleteResponses deletes the responses of the runs with a key.
-func (l *Ledger) deleteResponses(ctx context.Context, cursor record.Cursor, key string, h *header) error {
+func (l *Ledger) deleteResponses(ctx context.Context, cursor smallstate.Cursor, key string, h *header) error {
 	for after := responsePrefix(key); h.HasResponses; {
 		page, err := l.readPage(ctx, cursor, after, pageSize)
 		if err != nil {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // A restored ODB lacks the progress and the written keys of the runs after its backup.
@@ -43,7 +43,7 @@ func (l *Ledger) checkRestoredInput(ctx context.Context, a *attempt) error {
 		return nil
 	}
 	restored, err := l.restoredAt(ctx)
-	if err != nil || !restored.After(a.read) && resend.Code != todo.CodeRestored {
+	if err != nil || !restored.After(a.read) && resend.Code != todoapi.CodeRestored {
 		return err
 	}
 	isDecided := a.Restored.Equal(restored)
@@ -86,7 +86,7 @@ func (l *Ledger) checkRestoredFile(ctx context.Context, a *attempt) error {
 	case isHarmless: // later files still wait for it
 		return nil
 	}
-	return service.Errorf(http.StatusBadRequest, todo.CodeRestored,
+	return service.Errorf(http.StatusBadRequest, todoapi.CodeRestored,
 		"%s was being processed before the restore, and the backup does not show how much of it was delivered; "+
 			"check the targets, and then send it anyway to process every record, or discard it", a.file)
 }

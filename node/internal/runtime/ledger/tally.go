@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 // TallyDelay is the time within which a healthy node stores the counts of a run.
@@ -14,14 +14,14 @@ const TallyDelay = flushEvery + 2*minFlushGap
 // TallyMark is the state of an integration's runs at the start of a period. Its JSON is valid on every node.
 type TallyMark struct {
 	At         time.Time                `json:"at"`
-	Total      integrations.Counts      `json:"total,omitzero"`
+	Total      integrationapi.Counts    `json:"total,omitzero"`
 	Unfinished map[string]markedAttempt `json:"unfinished,omitempty"` // by the run's ID
 }
 
 // markedAttempt is the latest attempt of a run that was not done at a mark.
 type markedAttempt struct {
-	CID    string              `json:"cid"`
-	Counts integrations.Counts `json:"counts,omitzero"`
+	CID    string                `json:"cid"`
+	Counts integrationapi.Counts `json:"counts,omitzero"`
 }
 
 // Tally counts the records of one integration by their first outcome, so that resends do not hide rejections.
@@ -41,7 +41,7 @@ func (l *Ledger) Tallies(ctx context.Context, names []string) (map[string]Tally,
 	tallies := map[string]Tally{}
 	for _, name := range names {
 		t := Tally{readAt: now}
-		if _, err := l.read(ctx, record.IntegrationActivity, digest(name), &t.activity); err != nil {
+		if _, err := l.read(ctx, smallstate.IntegrationActivity, digest(name), &t.activity); err != nil {
 			return nil, err
 		}
 		tallies[name] = t
@@ -53,7 +53,7 @@ func (l *Ledger) Tallies(ctx context.Context, names []string) (map[string]Tally,
 func (t Tally) Mark() TallyMark {
 	mark := TallyMark{At: t.readAt, Total: t.activity.Total, Unfinished: map[string]markedAttempt{}}
 	for _, r := range t.activity.Runs {
-		if r.State != integrations.RunDone {
+		if r.State != integrationapi.RunDone {
 			mark.Unfinished[r.ID] = markedAttempt{CID: r.CID, Counts: r.Counts}
 		}
 	}
@@ -61,7 +61,7 @@ func (t Tally) Mark() TallyMark {
 }
 
 // Since counts the records of the attempts that started after a mark.
-func (t Tally) Since(mark TallyMark) (counts integrations.Counts) {
+func (t Tally) Since(mark TallyMark) (counts integrationapi.Counts) {
 	for _, r := range t.activity.Runs {
 		if earlier, known := mark.Unfinished[r.ID]; r.Updated.After(mark.At) && (!known || earlier.CID != r.CID) {
 			counts = sum(counts, sum(r.Counts, earlier.Counts, -1), 1)
@@ -72,11 +72,11 @@ func (t Tally) Since(mark TallyMark) (counts integrations.Counts) {
 		counts.Written, counts.Skipped = max(counts.Written, total.Written), max(counts.Skipped, total.Skipped)
 		counts.Rejected = max(counts.Rejected, total.Rejected)
 	}
-	return integrations.Counts{Written: max(counts.Written, 0), Skipped: max(counts.Skipped, 0), Rejected: max(counts.Rejected, 0)}
+	return integrationapi.Counts{Written: max(counts.Written, 0), Skipped: max(counts.Skipped, 0), Rejected: max(counts.Rejected, 0)}
 }
 
 // Between counts the records of the listed runs whose last update is between two times.
-func (t Tally) Between(start, end time.Time) (counts integrations.Counts) {
+func (t Tally) Between(start, end time.Time) (counts integrationapi.Counts) {
 	for _, r := range t.activity.Runs {
 		if !r.Updated.Before(start) && !r.Updated.After(end) {
 			counts = sum(counts, r.Counts, 1)
@@ -86,7 +86,7 @@ func (t Tally) Between(start, end time.Time) (counts integrations.Counts) {
 }
 
 // Unlisted counts the records of the runs that precede the listed ones.
-func (t Tally) Unlisted() integrations.Counts {
+func (t Tally) Unlisted() integrationapi.Counts {
 	counts := t.activity.Total
 	for _, r := range t.activity.Runs {
 		counts = sum(counts, r.counts(), -1)

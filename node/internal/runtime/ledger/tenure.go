@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
@@ -51,7 +51,7 @@ type tenure struct {
 // openTenure does no write, unless the previous holder has failed. Its inputs may then be attempted again.
 func (l *Ledger) openTenure(ctx context.Context, integration string, held *lease.Held) (*tenure, error) {
 	var previous ageState
-	if _, err := l.read(ctx, record.IntegrationAges, digest(integration), &previous); err != nil {
+	if _, err := l.read(ctx, smallstate.IntegrationAges, digest(integration), &previous); err != nil {
 		return nil, err
 	}
 	l.unloadWrites(integration)
@@ -161,7 +161,7 @@ func (t *tenure) store(ctx context.Context, next ageState) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	entries := []odb.CursorEntry{entryOf(digest(t.integration), next)}
-	if err := record.IntegrationAges.Write(ctx, t.ledger.cfg.Cursors, t.held.Lease(), entries...); err != nil {
+	if err := smallstate.IntegrationAges.Write(ctx, t.ledger.cfg.Cursors, t.held.Lease(), entries...); err != nil {
 		return err
 	}
 	t.stored = next

@@ -8,9 +8,9 @@ import (
 	"regexp"
 	"slices"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const maxUnterminated = 1000
@@ -85,7 +85,7 @@ func (l *Ledger) checkEnd(ctx context.Context, a *attempt, end textEnd) error {
 		_, isConfirmed := s.Latest.Confirmed[end.contentID()]
 		isSuspect = !s.Ends.isUsual(end) && (!isLatest || !isConfirmed)
 		if isSuspect && isLatest {
-			s.Question = l.newQuestion(a, s, absentRows{ID: end.contentID(), Table: end.Table}, integrations.RemovalTruncated)
+			s.Question = l.newQuestion(a, s, absentRows{ID: end.contentID(), Table: end.Table}, integrationapi.RemovalTruncated)
 			s.Notice = nil
 			advice = "confirm or decline it in To do (signalbox todo)"
 		}
@@ -94,7 +94,7 @@ func (l *Ledger) checkEnd(ctx context.Context, a *attempt, end textEnd) error {
 		return err
 	}
 	a.control.NoteFinal()
-	return service.Errorf(http.StatusConflict, integrations.CodeRemovalUnconfirmed,
+	return service.Errorf(http.StatusConflict, integrationapi.CodeRemovalUnconfirmed,
 		"%s may be truncated, because it does not end with a line break; its last records were not written, and no row was removed; %s", cmp.Or(end.Entry, "the input"), advice)
 }
 
@@ -105,7 +105,7 @@ func (a *attempt) isManualInput() bool {
 	if e := a.call.Exchange; e != nil && e.Correction != nil {
 		return true
 	}
-	return a.notRemoved != nil && a.notRemoved.Reason != integrations.NotRemovedOutdated
+	return a.notRemoved != nil && a.notRemoved.Reason != integrationapi.NotRemovedOutdated
 }
 
 // endHabit compares the texts of an attempt without a mirror with those of the previous input.
@@ -147,7 +147,7 @@ func (l *Ledger) usualEnds(ctx context.Context, integration string) (lineEnds, e
 		return lineEnds{}, errODBDown
 	}
 	var s mirrorState
-	_, err := l.read(ctx, record.IntegrationMirror, digest(integration), &s)
+	_, err := l.read(ctx, smallstate.IntegrationMirror, digest(integration), &s)
 	return s.Ends, err
 }
 

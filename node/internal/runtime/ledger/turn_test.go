@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestAClockThatIsBehindGivesNoOlderAge(t *testing.T) {
@@ -39,7 +39,7 @@ func TestUnloggedWritesAreFoundByTheirAge(t *testing.T) {
 // loseLease returns once the node knows that the lease of a running attempt has ended.
 func (r *rig) loseLease(c *service.Call) {
 	r.t.Helper()
-	held, err := record.TurnLease.For(digest("stock")).Read(r.t.Context(), r.DB)
+	held, err := smallstate.TurnLease.For(digest("stock")).Read(r.t.Context(), r.DB)
 	r.must(err)
 	r.must(r.ReleaseLease(r.t.Context(), held))
 	a, err := r.ledger.attemptOf(c)
@@ -88,7 +88,7 @@ func TestAFileIsListedBeforeItsCallEnds(t *testing.T) {
 
 func TestAFailedReplayAccountsForNoWrites(t *testing.T) {
 	var s activity
-	failed := integrations.Run{ID: "replay", State: integrations.RunFailed, Started: time.Unix(1, 0)}
+	failed := integrationapi.Run{ID: "replay", State: integrationapi.RunFailed, Started: time.Unix(1, 0)}
 	s.addInputs(&updates{list: []update{{listedRun: listedRun{Run: failed}, replayOf: "run"}}})
 	if got := s.Deliveries.Through; !got.IsZero() {
 		t.Errorf("the list accounts for the writes until %v", got)

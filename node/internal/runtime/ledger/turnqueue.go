@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb/lease"
 )
 
@@ -78,7 +78,7 @@ func (q *turnQueue) add(t *turn, service string) {
 func (q *turnQueue) startKeeper() {
 	cfg := q.ledger.cfg
 	keeper := lease.New(lease.Config{
-		Store: cfg.Leases, Name: record.TurnLease.For(digest(q.integration)).Name(), Holder: cfg.Node, TTL: turnTTL,
+		Store: cfg.Leases, Name: smallstate.TurnLease.For(digest(q.integration)).Name(), Holder: cfg.Node, TTL: turnTTL,
 		Alone: cfg.Alone, Succeeds: true, Wants: q.wantsLease, Work: q.serve, Log: slog.New(slog.DiscardHandler),
 	})
 	ctx, stop := context.WithCancel(context.Background())

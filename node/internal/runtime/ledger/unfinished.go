@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const maxUnfinished = 20
@@ -18,7 +18,7 @@ var errEnough = errors.New("the list is full")
 // Unfinished returns up to 20 runs whose deliveries would be repeated without their progress: those that are
 // running, and those that have delivered something and can still be retried or resent. After an error, the list
 // is incomplete.
-func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []integrations.UnfinishedRun, _ error) {
+func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []integrationapi.UnfinishedRun, _ error) {
 	activities, err := l.Activities(ctx)
 	if err != nil {
 		return nil, err
@@ -29,8 +29,8 @@ func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []int
 	for _, r := range activities[integration].Runs {
 		// A crash can precede the first checkpoint of a file.
 		states[r.ID] = r.State
-		if r.State == integrations.RunRunning || r.State == integrations.RunInterrupted && r.File != "" {
-			runs, listed[r.ID] = append(runs, integrations.UnfinishedRun{State: r.State, File: r.File, CID: r.CID, Written: r.Counts.Written}), true
+		if r.State == integrationapi.RunRunning || r.State == integrationapi.RunInterrupted && r.File != "" {
+			runs, listed[r.ID] = append(runs, integrationapi.UnfinishedRun{State: r.State, File: r.File, CID: r.CID, Written: r.Counts.Written}), true
 		}
 	}
 	err = l.eachHeaderPage(ctx, progressCursor(integration), func(page map[string]*header) error {
@@ -39,11 +39,11 @@ func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []int
 				return errEnough
 			}
 			hasDelivered := h.Reached > 0 || h.Counts.Written > 0
-			if h.Done || !hasDelivered || listed[h.ID] || states[h.ID] == integrations.RunDone {
+			if h.Done || !hasDelivered || listed[h.ID] || states[h.ID] == integrationapi.RunDone {
 				continue
 			}
-			if state := cmp.Or(states[h.ID], integrations.RunFailed); l.mayRepeat(ctx, h, state) {
-				runs = append(runs, integrations.UnfinishedRun{State: state, File: h.File, CID: h.CID, Written: h.Counts.Written})
+			if state := cmp.Or(states[h.ID], integrationapi.RunFailed); l.mayRepeat(ctx, h, state) {
+				runs = append(runs, integrationapi.UnfinishedRun{State: state, File: h.File, CID: h.CID, Written: h.Counts.Written})
 			}
 		}
 		return ctx.Err()
@@ -51,7 +51,7 @@ func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []int
 	if errors.Is(err, errEnough) {
 		err = nil
 	}
-	slices.SortFunc(runs, func(a, b integrations.UnfinishedRun) int {
+	slices.SortFunc(runs, func(a, b integrationapi.UnfinishedRun) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.CID, b.CID))
 	})
 	return runs[:min(len(runs), maxUnfinished)], err
@@ -71,5 +71,5 @@ func (l *Ledger) mayRepeat(ctx context.Context, h *header, state string) bool {
 			})
 		}
 	}
-	return h.File != "" || state == integrations.RunInterrupted
+	return h.File != "" || state == integrationapi.RunInterrupted
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/instant"
-	"signalbox.internal/node/internal/platform/record"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -78,10 +78,10 @@ func (l *Ledger) lastWriter(ctx context.Context, integration, exceptRun string) 
 		return last, false, err
 	}
 	var s activity
-	found, err = l.read(ctx, record.IntegrationActivity, digest(integration), &s)
+	found, err = l.read(ctx, smallstate.IntegrationActivity, digest(integration), &s)
 	last = s.Unlisted
 	for _, r := range s.Runs {
-		if r.ID != exceptRun && (r.counts().Written > 0 || r.State == integrations.RunRunning) {
+		if r.ID != exceptRun && (r.counts().Written > 0 || r.State == integrationapi.RunRunning) {
 			last = instant.Latest(last, r.Started)
 		}
 	}
@@ -91,7 +91,7 @@ func (l *Ledger) lastWriter(ctx context.Context, integration, exceptRun string) 
 // pruneWrites deletes the write logs of integrations without unresolved input, and compacts the others.
 func (l *Ledger) pruneWrites(ctx context.Context, digests []string, hasUnresolved func(service string) bool) (failure error) {
 	for _, id := range digests {
-		cursor := record.IntegrationWrites.For(id)
+		cursor := smallstate.IntegrationWrites.For(id)
 		var w watch
 		active, err := l.read(ctx, cursor, watchID, &w)
 		switch {

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -43,8 +43,8 @@ func (p position) compare(other position) int {
 // writes holds the latest position that has written each key.
 type writes map[uint64]position
 
-func writesCursor(integration string) record.Cursor {
-	return record.IntegrationWrites.For(digest(integration))
+func writesCursor(integration string) smallstate.Cursor {
+	return smallstate.IntegrationWrites.For(digest(integration))
 }
 
 func keyDigest(table, key string) uint64 {
@@ -98,7 +98,7 @@ func (log *loadedWrites) note(key uint64, at position) {
 }
 
 // load reads the chunks that follow those that it has.
-func (l *Ledger) load(ctx context.Context, cursor record.Cursor, log *loadedWrites) error {
+func (l *Ledger) load(ctx context.Context, cursor smallstate.Cursor, log *loadedWrites) error {
 	for {
 		after := chunkPrefix
 		if len(log.chunks) > 0 {
@@ -147,7 +147,7 @@ func (w *writeLogs) buffer(integration string, more writes) {
 	}
 }
 
-func (l *Ledger) appendWrites(ctx context.Context, cursor record.Cursor, w writes) error {
+func (l *Ledger) appendWrites(ctx context.Context, cursor smallstate.Cursor, w writes) error {
 	if l.cfg.ODBDown() {
 		return errODBDown
 	}
@@ -229,7 +229,7 @@ func (l *Ledger) withWrites(ctx context.Context, integration string, use func(*l
 }
 
 // compactWrites replaces the chunks of a long log with the latest write of each key, up to limit keys.
-func (l *Ledger) compactWrites(ctx context.Context, cursor record.Cursor, limit int) error {
+func (l *Ledger) compactWrites(ctx context.Context, cursor smallstate.Cursor, limit int) error {
 	log := &loadedWrites{writes: writes{}}
 	if err := l.load(ctx, cursor, log); err != nil || len(log.chunks) <= maxChunks && len(log.writes) <= limit+1 {
 		return err

@@ -19,30 +19,30 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomestest"
 	"signalbox.internal/node/service"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
 // inbox is the recipient of a service's mails.
 type inbox struct {
-	t      *testing.T
-	cfg    outcomes.Config
-	ledger *outcomes.Ledger
-	texts  []string
+	t     *testing.T
+	cfg   outcomes.Config
+	store *outcomes.Store
+	texts []string
 }
 
 func newInbox(t *testing.T) *inbox {
 	t.Helper()
 	cfg := outcomestest.Config(t)
 	cfg.Question = Question
-	return &inbox{t: t, cfg: cfg, ledger: outcomes.New(cfg)}
+	return &inbox{t: t, cfg: cfg, store: outcomes.New(cfg)}
 }
 
-// listLost waits until a ledger lists so many unknown outcomes.
-func listLost(t *testing.T, l *outcomes.Ledger, want int) (lost []api.OnceRecord) {
+// listLost waits until a store lists so many unknown outcomes.
+func listLost(t *testing.T, l *outcomes.Store, want int) (lost []api.OnceRecord) {
 	t.Helper()
 	testkit.Eventually(t, fmt.Sprintf("%d unknown outcomes are listed", want), func() bool {
-		page, err := l.List(t.Context(), outcomeswire.ListOnceInput{Lost: true, Limit: 10}, content.For(odb.Admin, odb.Admin))
+		page, err := l.List(t.Context(), outcomeapi.ListOnceInput{Lost: true, Limit: 10}, content.For(odb.Admin, odb.Admin))
 		lost = page.Items
 		return err == nil && len(lost) == want
 	})
@@ -61,7 +61,7 @@ type mailCall struct {
 
 func (b *inbox) deliver(queueEntry string) mailCall {
 	c := &service.Call{CID: odb.NewID(), Service: "s", Message: &service.Message{ID: "m", Source: "in"}}
-	tracker, _ := New(b.ledger, b.cfg.Log).Track(c).(*Tracker)
+	tracker, _ := New(b.store, b.cfg.Log).Track(c).(*Tracker)
 	return mailCall{b, c, tracker, queueEntry, false}
 }
 
@@ -101,8 +101,8 @@ func (c mailCall) end(failed bool) { c.tracker.End(c.context(), failed) }
 
 func (b *inbox) settle() {
 	b.t.Helper()
-	lost := listLost(b.t, b.ledger, 1)[0]
-	if _, err := b.ledger.Settle(b.t.Context(), api.OnceDecision{Key: lost.Key, Version: lost.Version}); err != nil {
+	lost := listLost(b.t, b.store, 1)[0]
+	if _, err := b.store.Settle(b.t.Context(), api.OnceDecision{Key: lost.Key, Version: lost.Version}); err != nil {
 		b.t.Fatal(err)
 	}
 }
@@ -133,13 +133,13 @@ func TestMailThatResemblesAnUnconfirmedOneIsHeld(t *testing.T) {
 	b.deliver("").mail("10:01", confirmed, confirmed)
 	b.settle()
 	b.deliver("").mail("10:02", confirmed, confirmed)
-	if held := listLost(t, b.ledger, 1)[0]; !held.Cause.Is(base.CauseMailMayRepeat) {
+	if held := listLost(t, b.store, 1)[0]; !held.Cause.Is(base.CauseMailMayRepeat) {
 		t.Errorf("got %+v; want a mail that may repeat the settled one", held)
 	}
 	b.settle()
 	b.deliver("").mail("10:03", confirmed)
 	b.want("[10:00]")
-	listLost(t, b.ledger, 0)
+	listLost(t, b.store, 0)
 }
 
 func TestSettledMailIsFoundAmongMailsWithItsSubject(t *testing.T) {
@@ -151,7 +151,7 @@ func TestSettledMailIsFoundAmongMailsWithItsSubject(t *testing.T) {
 	b.settle()
 	b.deliver("").mail("a3", confirmed).mail("b3", confirmed).mail("c3", confirmed).end(false)
 	b.want("[a1 b1 a2 a3 c3]")
-	listLost(t, b.ledger, 0)
+	listLost(t, b.store, 0)
 }
 
 func TestServiceRetriesAFailedMail(t *testing.T) {
@@ -215,19 +215,19 @@ func TestUnconfirmedMailAfterAStartWithoutTheODB(t *testing.T) {
 			if hasReachedODB {
 				first.AdmitGroups = online.AdmitGroups
 			}
-			b.ledger = outcomes.New(first)
+			b.store = outcomes.New(first)
 			b.deliver("").mail("a", unconfirmed).end(true)
 			for _, cfg := range []outcomes.Config{offline, online} {
-				b.ledger = outcomes.New(cfg)
+				b.store = outcomes.New(cfg)
 				if err := b.deliver("").send("a", confirmed); err == nil || service.AsError(err).Status != http.StatusFailedDependency {
 					t.Errorf("the retry returned %v; want the status 424", err)
 				}
 			}
 			b.want("[a]")
 			var running sync.WaitGroup
-			running.Go(func() { _ = b.ledger.Run(t.Context()) }) // it moves the local record to the ODB
+			running.Go(func() { _ = b.store.Run(t.Context()) }) // it moves the local record to the ODB
 			t.Cleanup(running.Wait)
-			listLost(t, b.ledger, 1)
+			listLost(t, b.store, 1)
 		})
 	}
 }
@@ -239,18 +239,18 @@ func TestStoredErrorsOfMailsAreNoDeviceWrites(t *testing.T) {
 	m := api.Message{CID: c.call.CID, Service: "s", Source: "m", At: time.Now(), Status: http.StatusFailedDependency, Code: service.CodeOutgoing, Error: "any text"}
 	wantNoWarning := func(bulk bool) {
 		t.Helper()
-		if warning, err := b.ledger.CheckResend(t.Context(), m, bulk); warning != "" || err != nil {
+		if warning, err := b.store.CheckResend(t.Context(), m, bulk); warning != "" || err != nil {
 			t.Errorf("got %q, %v; want no warning", warning, err)
 		}
 	}
 	wantNoWarning(false)
-	if _, err := b.ledger.CheckResend(t.Context(), m, true); err == nil || !strings.Contains(err.Error(), "its mail or HL7 message may have been sent") {
+	if _, err := b.store.CheckResend(t.Context(), m, true); err == nil || !strings.Contains(err.Error(), "its mail or HL7 message may have been sent") {
 		t.Errorf("a resend by filter returned %v; want it to wait for the mail", err)
 	}
 	b.settle()
 	wantNoWarning(true)
 	m.CID = "other"
-	if warning, _ := b.ledger.CheckResend(t.Context(), m, false); !strings.Contains(warning, "device write") {
+	if warning, _ := b.store.CheckResend(t.Context(), m, false); !strings.Contains(warning, "device write") {
 		t.Errorf("got %q for a message without a record; want the warning about a device write", warning)
 	}
 }

@@ -13,13 +13,13 @@ import (
 
 // Outcomes implements [service.Outcomes] with trackers that also record mails.
 type Outcomes struct {
-	ledger *outcomes.Ledger
-	log    *slog.Logger
+	store *outcomes.Store
+	log   *slog.Logger
 }
 
-// New returns the outcomes of an invoker. The ledger needs [Question] in its configuration.
-func New(ledger *outcomes.Ledger, log *slog.Logger) *Outcomes {
-	return &Outcomes{ledger: ledger, log: log.With("component", "outcomes")}
+// New returns the outcomes of an invoker. The store needs [Question] in its configuration.
+func New(store *outcomes.Store, log *slog.Logger) *Outcomes {
+	return &Outcomes{store: store, log: log.With("component", "outcomes")}
 }
 
 // Tracker adds the mails of a tree of calls to its [outcomes.Tracker].
@@ -39,7 +39,7 @@ type Tracker struct {
 
 // Track implements [service.Outcomes].
 func (o *Outcomes) Track(root *service.Call) service.Tracker {
-	tracker, _ := o.ledger.Track(root).(*outcomes.Tracker)
+	tracker, _ := o.store.Track(root).(*outcomes.Tracker)
 	return &Tracker{Tracker: tracker, root: root, log: o.log, equal: map[string]int{}, failed: map[string]*record{}}
 }
 

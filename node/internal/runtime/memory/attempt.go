@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -265,7 +265,7 @@ func (a *Attempt) confirm(t *table, c claim) {
 	case c.unchanged:
 		next &^= due
 	case c.replaces && a.Forced:
-		a.journal.noteUndecided(integrations.UnconfirmedResent, a.store.cfg.Now())
+		a.journal.noteUndecided(integrationapi.UnconfirmedResent, a.store.cfg.Now())
 		next = a.deployment.flags()
 	default:
 		next = 0

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 )
 
 const (
@@ -120,14 +120,14 @@ func (b *basis) doubts(d deployment) (f flags, reason string) {
 	case b.Targets == nil:
 		return 0, ""
 	case b.Restored != d.restoredMillis():
-		return d.flags(), integrations.UnconfirmedRestored
+		return d.flags(), integrationapi.UnconfirmedRestored
 	}
 	for _, t := range d.targets {
 		if !slices.Contains(b.Targets, t.Digest) {
 			f |= t.flag()
 		}
 	}
-	return f, integrations.UnconfirmedChanged
+	return f, integrationapi.UnconfirmedChanged
 }
 
 // noteUndecided must precede the flags that it explains.
@@ -158,7 +158,7 @@ func (j *journal) rebase(ctx context.Context, w *writer, d deployment, fields st
 	added, reason := b.doubts(d)
 	// An earlier release did not note which restore it had seen.
 	if b.Targets == nil && !d.restored.IsZero() && j.table.predates(d.restored) {
-		added, reason = d.flags(), integrations.UnconfirmedRestored
+		added, reason = d.flags(), integrationapi.UnconfirmedRestored
 	}
 	if added&undecided != 0 {
 		j.noteUndecided(reason, now)

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -48,7 +48,7 @@ type segment struct {
 
 // journal is a node's copy of one memory. Its methods require mu.
 type journal struct {
-	cursor  record.Cursor
+	cursor  smallstate.Cursor
 	cursors odb.Cursors
 	turn    chan struct{} // held by the writer on this node
 	used    time.Time     // guarded by Store.mu

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -330,7 +330,7 @@ func TestRenameAndDeletion(t *testing.T) {
 	r.equal("a new one with the old name", r.deliver(s, records(1, 1)), "[0]")
 	r.must(lagging.Prune(t.Context()))
 	r.must(s.Prune(t.Context()))
-	ids, err := record.IntegrationMemory.Suffixes(t.Context(), r)
+	ids, err := smallstate.IntegrationMemory.Suffixes(t.Context(), r)
 	r.must(err)
 	r.equal("memories", ids, "[id3]")
 }

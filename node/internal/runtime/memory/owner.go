@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -49,7 +49,7 @@ func (o owner) sharesTrigger(other owner) bool {
 func (s *Store) readHead(ctx context.Context, id string) (h head, err error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	page, err := record.IntegrationMemory.For(id).Page(ctx, s.cfg.Cursors, "y", 1)
+	page, err := smallstate.IntegrationMemory.For(id).Page(ctx, s.cfg.Cursors, "y", 1)
 	if err == nil && len(page) > 0 && json.Unmarshal(page[0].Value, &h) != nil {
 		err = errDamaged
 	}
@@ -59,7 +59,7 @@ func (s *Store) readHead(ctx context.Context, id string) (h head, err error) {
 // predecessor returns the head of the journal that an integration had under a former name, or the zero value.
 // Renaming replaces the service, but retains the channel or job.
 func (s *Store) predecessor(ctx context.Context, o owner) (head, error) {
-	ids, err := record.IntegrationMemory.Suffixes(ctx, s.cfg.Cursors)
+	ids, err := smallstate.IntegrationMemory.Suffixes(ctx, s.cfg.Cursors)
 	if err != nil {
 		return head{}, err
 	}

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -56,7 +56,7 @@ func New(cfg Config) *Store {
 }
 
 func (s *Store) newJournal(id string) *journal {
-	return &journal{cursor: record.IntegrationMemory.For(id), cursors: s.cfg.Cursors, turn: make(chan struct{}, 1)}
+	return &journal{cursor: smallstate.IntegrationMemory.For(id), cursors: s.cfg.Cursors, turn: make(chan struct{}, 1)}
 }
 
 func (s *Store) journalOf(id string) *journal {
@@ -80,7 +80,7 @@ func (s *Store) Count(ctx context.Context, service odb.Definition) (int, error) 
 
 // Counts returns the number of remembered keys of each service that has a readable memory, by its name.
 func (s *Store) Counts(ctx context.Context) (map[string]int, error) {
-	ids, err := record.IntegrationMemory.Suffixes(ctx, s.cfg.Cursors)
+	ids, err := smallstate.IntegrationMemory.Suffixes(ctx, s.cfg.Cursors)
 	if err != nil || len(ids) == 0 {
 		return nil, err
 	}
@@ -149,7 +149,7 @@ func (s *Store) Delete(ctx context.Context, id string) error {
 	s.mu.Lock()
 	delete(s.journals, id)
 	s.mu.Unlock()
-	return record.IntegrationMemory.For(id).Delete(ctx, s.cfg.Cursors)
+	return smallstate.IntegrationMemory.For(id).Delete(ctx, s.cfg.Cursors)
 }
 
 // Prune releases this node's unused copies, and deletes each memory whose service, channels and jobs are gone.
@@ -157,7 +157,7 @@ func (s *Store) Prune(ctx context.Context) error {
 	s.mu.Lock()
 	maps.DeleteFunc(s.journals, func(_ string, j *journal) bool { return s.cfg.Now().Sub(j.used) > keepCopy })
 	s.mu.Unlock()
-	ids, failure := record.IntegrationMemory.Suffixes(ctx, s.cfg.Cursors)
+	ids, failure := smallstate.IntegrationMemory.Suffixes(ctx, s.cfg.Cursors)
 	snap := s.cfg.Snapshot()
 	for _, id := range ids {
 		h, err := s.readHead(ctx, id)

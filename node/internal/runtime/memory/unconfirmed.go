@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/internal/platform/record"
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -30,7 +30,7 @@ func (s *Store) deployed(ctx context.Context, service odb.Definition) (deploymen
 
 // eachHead calls visit for each deployed service that has a readable memory, also under a former name.
 func (s *Store) eachHead(ctx context.Context, visit func(odb.Definition, head) error) error {
-	ids, failure := record.IntegrationMemory.Suffixes(ctx, s.cfg.Cursors)
+	ids, failure := smallstate.IntegrationMemory.Suffixes(ctx, s.cfg.Cursors)
 	snap := s.cfg.Snapshot()
 	services := snap.List("service")
 	for _, id := range ids {
@@ -53,17 +53,17 @@ func (s *Store) eachHead(ctx context.Context, visit func(odb.Definition, head) e
 
 // Unconfirmed returns the open questions by the name of their service, without loading any keys. With an error, it
 // returns those that it could read.
-func (s *Store) Unconfirmed(ctx context.Context) (map[string]integrations.UnconfirmedKeys, error) {
-	open := map[string]integrations.UnconfirmedKeys{}
+func (s *Store) Unconfirmed(ctx context.Context) (map[string]integrationapi.UnconfirmedKeys, error) {
+	open := map[string]integrationapi.UnconfirmedKeys{}
 	return open, s.eachHead(ctx, func(service odb.Definition, h head) error {
 		d, err := s.deployed(ctx, service)
 		if err != nil {
 			return err
 		}
-		q := integrations.UnconfirmedKeys{ID: d.questionID(), Keys: h.Undecided, Reason: h.Reason, Since: h.Since, Targets: d.names(undecided)}
+		q := integrationapi.UnconfirmedKeys{ID: d.questionID(), Keys: h.Undecided, Reason: h.Reason, Since: h.Since, Targets: d.names(undecided)}
 		if added, reason := h.doubts(d); added&undecided != 0 { // no run has noticed it yet
 			q.Keys, q.Reason, q.Since = h.Keys, reason, service.Updated
-			if reason == integrations.UnconfirmedRestored {
+			if reason == integrationapi.UnconfirmedRestored {
 				q.Since = d.restored
 			}
 		}
@@ -102,7 +102,7 @@ func (s *Store) update(ctx context.Context, service odb.Definition, d deployment
 
 // Decide answers a question of [Store.Unconfirmed], and returns the number of its keys. To deliver their records
 // again, it forgets them. The error is [ErrNoQuestion], or [ErrBusy] as in [Store.ForgetAll].
-func (s *Store) Decide(ctx context.Context, service odb.Definition, decision integrations.KeysDecision) (keys int, err error) {
+func (s *Store) Decide(ctx context.Context, service odb.Definition, decision integrationapi.KeysDecision) (keys int, err error) {
 	d, err := s.deployed(ctx, service)
 	if err != nil {
 		return 0, err
@@ -113,7 +113,7 @@ func (s *Store) Decide(ctx context.Context, service odb.Definition, decision int
 	err = s.update(ctx, service, d, func(j *journal, o *operations) {
 		for _, key := range j.table.flags.keysWith(undecided) {
 			keys++
-			if decision.Action == integrations.KeysRedeliver {
+			if decision.Action == integrationapi.KeysRedeliver {
 				j.table.remove(key)
 				o.add(opForget, key)
 			} else {

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/wire/integrations"
+	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
@@ -67,7 +67,7 @@ func (f *feed) send(s *Store, key, value int, fails bool) (received []string) {
 	return received
 }
 
-func (f *feed) question(s *Store) integrations.UnconfirmedKeys {
+func (f *feed) question(s *Store) integrationapi.UnconfirmedKeys {
 	f.t.Helper()
 	open, err := s.Unconfirmed(f.t.Context())
 	f.must(err)
@@ -76,7 +76,7 @@ func (f *feed) question(s *Store) integrations.UnconfirmedKeys {
 
 func (f *feed) decide(s *Store, action string) {
 	f.t.Helper()
-	_, err := s.Decide(f.t.Context(), f.service, integrations.KeysDecision{ID: f.question(s).ID, Action: action})
+	_, err := s.Decide(f.t.Context(), f.service, integrationapi.KeysDecision{ID: f.question(s).ID, Action: action})
 	f.must(err)
 }
 
@@ -98,7 +98,7 @@ func TestRandomDeployments(t *testing.T) {
 			if f.question(node).Keys == 0 {
 				continue
 			}
-			f.decide(node, integrations.KeysRedeliver)
+			f.decide(node, integrationapi.KeysRedeliver)
 			f.equal(at+": open keys", f.question(node).Keys, 0)
 			clear(delivered)
 		default:
@@ -151,11 +151,11 @@ func TestFlagsSurviveARenameAndAnOutdatedDecision(t *testing.T) {
 	outdated := f.question(s).ID
 	f.mapping = 2
 	f.equal("input", f.send(s, 1, 1, false), "[table]")
-	_, err := s.Decide(t.Context(), f.service, integrations.KeysDecision{ID: outdated, Action: integrations.KeysAccept})
+	_, err := s.Decide(t.Context(), f.service, integrationapi.KeysDecision{ID: outdated, Action: integrationapi.KeysAccept})
 	f.equal("outdated decision", err, ErrNoQuestion)
 	f.deploy(2, "renamed", "job1")
 	f.equal("open keys", f.question(s).Keys, 2)
-	f.decide(s, integrations.KeysAccept)
+	f.decide(s, integrationapi.KeysAccept)
 	s = f.node()
 	f.equal("after accepting", fmt.Sprint(f.question(s).Keys, f.send(s, 1, 1, false), f.send(s, 2, 1, false)), "0 [] [table]")
 }

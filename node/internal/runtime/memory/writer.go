@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -35,9 +35,9 @@ func (s *Store) lock(ctx context.Context, j *journal, o owner) (*writer, error) 
 	case <-waiting.Done():
 		return nil, context.Cause(waiting)
 	}
-	lock := record.Lock{
-		Lease: record.MemoryLease.For(o.Service), Store: s.cfg.Leases, TTL: leaseTTL, Node: s.cfg.Node,
-		Retry: record.RetryEvery(pollEvery), TakeTimeout: storeTimeout, ReleaseTimeout: storeTimeout,
+	lock := smallstate.Lock{
+		Lease: smallstate.MemoryLease.For(o.Service), Store: s.cfg.Leases, TTL: leaseTTL, Node: s.cfg.Node,
+		Retry: smallstate.RetryEvery(pollEvery), TakeTimeout: storeTimeout, ReleaseTimeout: storeTimeout,
 	}
 	fence, err := lock.Acquire(waiting)
 	if err != nil {

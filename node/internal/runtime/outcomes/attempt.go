@@ -15,10 +15,10 @@ import (
 
 // commit stores a decision about o. If the operation has run since an earlier decision, in must name the
 // version: its operator may have examined the earlier attempt.
-func (l *Ledger) commit(ctx context.Context, op string, in api.OnceDecision, o odb.Once, changes []odb.OnceChange) error {
+func (s *Store) commit(ctx context.Context, op string, in api.OnceDecision, o odb.Once, changes []odb.OnceChange) error {
 	marker := odb.Once{Key: decidedPrefix + digest(in.Key), Holder: odb.NewID(), State: odb.OnceDone, Left: DefaultKeep}
-	if r := l.describe(o); in.Version != r.Version && !strings.HasPrefix(r.Version, decidedMark) {
-		earlier, err := l.get(ctx, marker.Key)
+	if r := s.describe(o); in.Version != r.Version && !strings.HasPrefix(r.Version, decidedMark) {
+		earlier, err := s.get(ctx, marker.Key)
 		if err != nil {
 			return err
 		}
@@ -26,7 +26,7 @@ func (l *Ledger) commit(ctx context.Context, op string, in api.OnceDecision, o o
 			return odb.Errorf(odb.Conflict, op, in.Key, "an operator has already decided it, and it has run again since; %s", CheckAdvice(r))
 		}
 	}
-	return l.change(ctx, append(changes, odb.OnceChange{To: marker})...)
+	return s.change(ctx, append(changes, odb.OnceChange{To: marker})...)
 }
 
 // CheckAdvice tells an operator how to decide the latest attempt of an operation.
@@ -36,12 +36,12 @@ func CheckAdvice(r api.OnceRecord) string {
 
 // reportUnknown returns an error for each unknown outcome that the resent messages have caused.
 func (d Decision) reportUnknown(ctx context.Context, resent []api.Resent) error {
-	l := d.ledger
-	all, err := l.lost(ctx)
-	own, ownErr := l.get(ctx, d.key) // its claim may not have expired yet
+	s := d.store
+	all, err := s.lost(ctx)
+	own, ownErr := s.get(ctx, d.key) // its claim may not have expired yet
 	problems := []error{err, ownErr}
 	for _, o := range append(slices.DeleteFunc(all, func(o odb.Once) bool { return o.Key == d.key }), own) {
-		r := l.describe(o)
+		r := s.describe(o)
 		at := r.At.UTC().Format(time.RFC3339)
 		switch {
 		case o.State == odb.OnceDone, detailsOf(o).Write != "", r.CID == "", !slices.ContainsFunc(resent, func(m api.Resent) bool { return m.CID == r.CID }):

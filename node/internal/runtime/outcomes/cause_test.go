@@ -14,7 +14,7 @@ import (
 )
 
 func TestEveryWarningHasACause(t *testing.T) {
-	l := newLedger(openODB(t), t.TempDir())
+	s := newStore(openODB(t), t.TempDir())
 	for want, d := range map[string]details{
 		base.CauseWriteHeld:        {Held: "x", Later: "y"},
 		base.CauseVaryingWriteHeld: {Held: "x", AnyValue: true},
@@ -23,25 +23,25 @@ func TestEveryWarningHasACause(t *testing.T) {
 		base.CauseOnceShared:       {progress: progress{Shared: true, Partial: true}},
 		base.CauseOnceInterrupted:  {progress: progress{Partial: true}},
 	} {
-		if r := l.describe(odb.Once{Key: "k", State: odb.OnceLost, Answer: d.encode()}); r.Warning == "" || !r.Cause.Is(want) {
+		if r := s.describe(odb.Once{Key: "k", State: odb.OnceLost, Answer: d.encode()}); r.Warning == "" || !r.Cause.Is(want) {
 			t.Errorf("the warning %q has the cause %+v, want %s", r.Warning, r.Cause, want)
 		}
 	}
-	stored, err := l.Encrypted(t.Context(), odb.Once{Key: "k", State: odb.OnceDone, Answer: []byte(`{"status":503,"headers":{}}`)})
+	stored, err := s.Encrypted(t.Context(), odb.Once{Key: "k", State: odb.OnceDone, Answer: []byte(`{"status":503,"headers":{}}`)})
 	mustSucceed(t, err)
-	r := l.show(t.Context(), stored, content.Permission{})
+	r := s.show(t.Context(), stored, content.Permission{})
 	if want := base.NewCause(base.CauseRetryableResult, "status", "503"); !reflect.DeepEqual(r.Cause, want) {
 		t.Errorf("a stored 503 has the cause %+v", r.Cause)
 	}
-	if r := l.describe(odb.Once{Key: "k", State: odb.OnceLost}); r.Cause != nil {
+	if r := s.describe(odb.Once{Key: "k", State: odb.OnceLost}); r.Cause != nil {
 		t.Errorf("a record without a warning has the cause %+v", r.Cause)
 	}
 }
 
 func TestCauseListsTheWrites(t *testing.T) {
-	l := newLedger(openODB(t), t.TempDir())
-	writePins(t.Context(), l, service.WriteUnknown)
-	if got, want := listLost(t, l, 1)[0].Cause, base.NewCause(base.CauseWriteOutOfOrder, "writes", "plc 1 = "+pin); !reflect.DeepEqual(got, want) {
+	s := newStore(openODB(t), t.TempDir())
+	writePins(t.Context(), s, service.WriteUnknown)
+	if got, want := listLost(t, s, 1)[0].Cause, base.NewCause(base.CauseWriteOutOfOrder, "writes", "plc 1 = "+pin); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

@@ -53,7 +53,7 @@ type Claim struct {
 	Idempotent bool
 	Result     Result
 
-	ledger  *Ledger
+	store   *Store
 	call    *service.Call // valid until the claim has ended
 	cid     string
 	record  odb.Once
@@ -64,21 +64,21 @@ type Claim struct {
 func isClaim(key string) bool { return strings.HasPrefix(key, claimPrefix) }
 
 // ReadClaim returns the claim with a key. After an error, the call must not run.
-func (l *Ledger) ReadClaim(ctx context.Context, key string) (*Claim, error) {
-	if admitted, err := l.admitEncryption(ctx); !admitted {
+func (s *Store) ReadClaim(ctx context.Context, key string) (*Claim, error) {
+	if admitted, err := s.admitEncryption(ctx); !admitted {
 		return nil, cmp.Or(err, errors.New("a member of the cluster cannot read encrypted records"))
 	}
-	o, err := l.read(ctx, claimPrefix+key)
+	o, err := s.read(ctx, claimPrefix+key)
 	if err != nil {
 		return nil, err
 	}
 	o.Key = claimPrefix + key
-	c, d := &Claim{ledger: l, record: o, stop: func() {}}, detailsOf(o)
+	c, d := &Claim{store: s, record: o, stop: func() {}}, detailsOf(o)
 	hasExpired := o.State == odb.OnceDone && o.Left <= 0 && !d.Send
 	if o.State == "" || hasExpired {
 		return c, nil
 	}
-	l.decrypt(ctx, &d)
+	s.decrypt(ctx, &d)
 	c.Arguments, c.Idempotent, c.Result = d.Value, d.Idempotent, d.Tool
 	switch {
 	case d.Encrypted != nil:
@@ -98,22 +98,22 @@ func (l *Ledger) ReadClaim(ctx context.Context, key string) (*Claim, error) {
 // Begin records the intent of a call, with all that an operator needs if the node fails. The error is Conflict if the
 // record has changed since it was read. Without an error, the caller must call Confirm, Withdraw or LeaveUnknown, once.
 func (c *Claim) Begin(ctx context.Context, call *service.Call, arguments string, idempotent bool) error {
-	l, old := c.ledger, c.record
+	s, old := c.store, c.record
 	c.call, c.cid = call, call.CID
-	c.details = details{At: l.cfg.Now(), Idempotent: idempotent}
+	c.details = details{At: s.cfg.Now(), Idempotent: idempotent}
 	if deadline := call.Deadline; !deadline.IsZero() && !idempotent {
 		c.details.RunsUntil = c.details.At.Add(time.Until(deadline))
 	}
 	c.details.Value, c.details.Keys = arguments, businessKeysOf(call)
-	l.describeArguments(&c.details, call)
-	c.record = odb.Once{Key: old.Key, Holder: Holder(l.cfg.Node, call), State: odb.OnceBegun, Left: claimTTL, Answer: c.details.encode()}
+	s.describeArguments(&c.details, call)
+	c.record = odb.Once{Key: old.Key, Holder: Holder(s.cfg.Node, call), State: odb.OnceBegun, Left: claimTTL, Answer: c.details.encode()}
 	change := odb.OnceChange{To: c.record, Holders: []string{c.record.Holder}}
 	if old.State != "" {
 		change = odb.OnceChange{To: c.record, From: &old}
 	}
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), claimTTL) // a disconnect must not orphan the claim
 	defer cancel()
-	if err := l.change(limited, change); err != nil {
+	if err := s.change(limited, change); err != nil {
 		if odb.KindOf(err) != odb.Conflict {
 			c.Withdraw(ctx) // the ODB may have stored it
 		}
@@ -124,7 +124,7 @@ func (c *Claim) Begin(ctx context.Context, call *service.Call, arguments string,
 	go func() {
 		defer close(stopped)
 		for backoff.Sleep(renewing, claimTTL/4) {
-			_ = l.cfg.Store.RenewOnce(renewing, c.record, claimTTL) // meanwhile, others see an unknown outcome
+			_ = s.cfg.ODB.RenewOnce(renewing, c.record, claimTTL) // meanwhile, others see an unknown outcome
 		}
 	}()
 	c.stop = func() { stop(); <-stopped }
@@ -133,10 +133,10 @@ func (c *Claim) Begin(ctx context.Context, call *service.Call, arguments string,
 
 // describeArguments adds the input of a call to d, if its channel's settings allow storing content. A node that
 // fails during the call leaves no message.
-func (l *Ledger) describeArguments(d *details, c *service.Call) {
-	l.setContentRule(d, c)
+func (s *Store) describeArguments(d *details, c *service.Call) {
+	s.setContentRule(d, c)
 	if !d.Hidden {
-		d.Text = textlimit.Bytes(l.cfg.Secrets.Mask(string(c.Input)), maxArgumentsText)
+		d.Text = textlimit.Bytes(s.cfg.Secrets.Mask(string(c.Input)), maxArgumentsText)
 	}
 }
 
@@ -145,7 +145,7 @@ func (c *Claim) Confirm(ctx context.Context, result Result) {
 	if len(result.Output)+len(result.Failure) <= MaxResult {
 		c.details.Tool = result
 	}
-	c.details.At, c.details.Keys, c.details.Text = c.ledger.cfg.Now(), nil, ""
+	c.details.At, c.details.Keys, c.details.Text = c.store.cfg.Now(), nil, ""
 	c.record.Left = DefaultKeep
 	c.end(ctx, odb.OnceDone)
 }
@@ -191,8 +191,8 @@ func (c *Claim) end(ctx context.Context, state odb.OnceState) {
 	if state == "" {
 		to.Answer = nil
 	}
-	if !c.ledger.put(ctx, odb.OnceChange{To: to, Holders: []string{to.Holder}}, false) && state != "" {
-		c.ledger.cfg.Log.WarnContext(ctx, "a tool call has ended after its claim had expired and was replaced; check the remote system for a duplicate",
+	if !c.store.put(ctx, odb.OnceChange{To: to, Holders: []string{to.Holder}}, false) && state != "" {
+		c.store.cfg.Log.WarnContext(ctx, "a tool call has ended after its claim had expired and was replaced; check the remote system for a duplicate",
 			"key", to.Key, "cid", c.cid)
 	}
 }

@@ -20,41 +20,41 @@ type ClaimRules struct {
 
 // checkClaimEnded returns a Conflict while the call of an expired claim can still take effect. Its node may only be
 // frozen, or cut off from the ODB.
-func (l *Ledger) checkClaimEnded(op string, o odb.Once) error {
-	left := detailsOf(o).RunsUntil.Sub(l.cfg.Now())
+func (s *Store) checkClaimEnded(op string, o odb.Once) error {
+	left := detailsOf(o).RunsUntil.Sub(s.cfg.Now())
 	if left <= 0 {
 		return nil
 	}
 	return odb.Errorf(odb.Conflict, op, o.Key, "node %s may still be running this call, and can complete it in the next %s; "+
-		"wait that long, check the other system again, and then decide", l.describe(o).Node, left.Truncate(time.Second)+time.Second)
+		"wait that long, check the other system again, and then decide", s.describe(o).Node, left.Truncate(time.Second)+time.Second)
 }
 
 // releasedClaim returns the details that replace those of o. Its ID remains bound to its arguments.
-func (l *Ledger) releasedClaim(ctx context.Context, o odb.Once) []byte {
+func (s *Store) releasedClaim(ctx context.Context, o odb.Once) []byte {
 	old := detailsOf(o)
-	l.decrypt(ctx, &old)
+	s.decrypt(ctx, &old)
 	released := details{Send: true}
 	released.Value = old.Value
 	return released.encode()
 }
 
 // settleClaim stores the result that an operator has given for o. With null, the result is not available.
-func (l *Ledger) settleClaim(ctx context.Context, in api.OnceDecision, o odb.Once, result []byte) (Decision, error) {
+func (s *Store) settleClaim(ctx context.Context, in api.OnceDecision, o odb.Once, result []byte) (Decision, error) {
 	const op = "settle"
 	if o.State == odb.OnceDone && !in.Force {
 		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "it has already completed, or another operator has settled or released it")
 	}
 	old := detailsOf(o)
-	l.decrypt(ctx, &old)
-	settled := details{At: l.cfg.Now()}
+	s.decrypt(ctx, &old)
+	settled := details{At: s.cfg.Now()}
 	settled.Value = old.Value
 	if string(result) != "null" {
-		if err := l.cfg.Claims.CheckResult(l.describe(o).Service, result); err != nil {
+		if err := s.cfg.Claims.CheckResult(s.describe(o).Service, result); err != nil {
 			return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "%v", err)
 		}
 		settled.Tool.Output = result
 	}
-	to := l.decided(o)
+	to := s.decided(o)
 	to.Left, to.Answer = DefaultKeep, settled.encode()
-	return Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: old.Messages}, l.commit(ctx, op, in, o, []odb.OnceChange{{From: &o, To: to}})
+	return Decision{Record: s.describe(o), store: s, key: o.Key, waiting: old.Messages}, s.commit(ctx, op, in, o, []odb.OnceChange{{From: &o, To: to}})
 }

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -43,34 +43,34 @@ func (d *details) extractWrites() {
 
 // hidesValues reports whether a channel's settings hide written values. A value has no field name, and
 // can be computed from any field, so every redaction hides it.
-func (l *Ledger) hidesValues(channel string) bool {
-	rule := l.cfg.ContentRule(channel)
+func (s *Store) hidesValues(channel string) bool {
+	rule := s.cfg.ContentRule(channel)
 	return rule.Hidden || len(rule.Redact) > 0
 }
 
 // setContentRule notes on d whether the message's settings allow storing content.
-func (l *Ledger) setContentRule(d *details, root *service.Call) {
+func (s *Store) setContentRule(d *details, root *service.Call) {
 	channel := ""
 	if e := root.Exchange; e != nil {
 		channel = cmp.Or(e.Channel, e.StartedBy)
 	}
-	d.Channel = l.channelID(channel)
-	d.Hidden = l.hidesValues(channel)
+	d.Channel = s.channelID(channel)
+	d.Hidden = s.hidesValues(channel)
 }
 
 // setValue adds a written value to d. Its text is stored only if the message's settings allow that.
 func (t *Tracker) setValue(d *details, to service.DeviceWrite) {
-	l := t.ledger
-	t.ledger.setContentRule(d, t.root)
+	s := t.store
+	t.store.setContentRule(d, t.root)
 	d.Value = digest(string(to.Value))
 	if !d.Hidden {
-		d.Text = textlimit.Bytes(l.cfg.Secrets.Mask(to.Text), maxSource)
+		d.Text = textlimit.Bytes(s.cfg.Secrets.Mask(to.Text), maxSource)
 	}
 }
 
 // channelName returns the current name of a channel, or "" if there is none with the ID.
-func (l *Ledger) channelName(id string) string {
-	snap := l.snapshot.Load()
+func (s *Store) channelName(id string) string {
+	snap := s.snapshot.Load()
 	if snap == nil || id == "" {
 		return ""
 	}
@@ -82,29 +82,29 @@ func (l *Ledger) channelName(id string) string {
 	return ""
 }
 
-// show is [Ledger.describe] with the business keys and, if p grants them, the written values.
-func (l *Ledger) show(ctx context.Context, o odb.Once, p content.Permission) api.OnceRecord {
-	r := l.describe(o)
-	if result, _ := l.decryptResult(ctx, o); result != nil { //nolint:errcheck // then it has no warning
+// show is [Store.describe] with the business keys and, if p grants them, the written values.
+func (s *Store) show(ctx context.Context, o odb.Once, p content.Permission) api.OnceRecord {
+	r := s.describe(o)
+	if result, _ := s.decryptResult(ctx, o); result != nil { //nolint:errcheck // then it has no warning
 		r.Warning, r.Cause = resultWarning(result)
 	}
 	d := detailsOf(o)
-	l.decrypt(ctx, &d)
+	s.decrypt(ctx, &d)
 	d.extractWrites()
-	mask := l.cfg.Secrets.Mask
+	mask := s.cfg.Secrets.Mask
 	for _, k := range d.Keys {
 		r.Keys = append(r.Keys, api.BusinessKey{Name: k.Name, Value: mask(k.Value)})
 	}
 	switch {
 	case d.Encrypted != nil:
-		r.Withheld = outcomeswire.WithheldKey
+		r.Withheld = outcomeapi.WithheldKey
 	case !isWrite(o.Key) && !isEffect(o.Key) && !isClaim(o.Key):
-	case d.Hidden || l.hidesValues(l.channelName(d.Channel)):
-		r.Withheld = outcomeswire.WithheldSettings
-	case isClaim(o.Key) && l.channelName(d.Channel) == "": // the settings of a deleted channel are unknown
-		r.Withheld = outcomeswire.WithheldSettings
+	case d.Hidden || s.hidesValues(s.channelName(d.Channel)):
+		r.Withheld = outcomeapi.WithheldSettings
+	case isClaim(o.Key) && s.channelName(d.Channel) == "": // the settings of a deleted channel are unknown
+		r.Withheld = outcomeapi.WithheldSettings
 	case !p.Granted():
-		r.Withheld = outcomeswire.WithheldRole
+		r.Withheld = outcomeapi.WithheldRole
 	default:
 		r.Value, r.Recipients, r.Subject = mask(d.Text), mask(d.Recipients), mask(d.Subject)
 		if before, writes, after := cutWrites(r.Warning); writes == omittedWrites {

@@ -42,12 +42,12 @@ func (t *Tracker) noteCorrection(d *details) {
 }
 
 // correctionOf returns nil unless a corrected message waits for the record.
-func (l *Ledger) correctionOf(ctx context.Context, d details) *correction {
+func (s *Store) correctionOf(ctx context.Context, d details) *correction {
 	isCorrected := func(m messageRef) bool { return m.Identity == d.Effect.Corrected }
 	if d.Effect.Corrected == "" || !slices.ContainsFunc(d.Messages, isCorrected) {
 		return nil
 	}
-	l.decrypt(ctx, &d)
+	s.decrypt(ctx, &d)
 	if d.Correction == nil {
 		return &correction{}
 	}

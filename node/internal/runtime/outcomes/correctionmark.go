@@ -27,14 +27,14 @@ func (t *Tracker) markCorrection(ctx context.Context, effect string) {
 	if !t.isCorrection() {
 		return
 	}
-	l, message := t.ledger, t.waiter()
-	earlier := l.lookUp(ctx, correctionKey(message))
+	s, message := t.store, t.waiter()
+	earlier := s.lookUp(ctx, correctionKey(message))
 	d := detailsOf(earlier)
-	d.At, d.LastEffect = l.cfg.Now(), cmp.Or(effect, d.LastEffect)
+	d.At, d.LastEffect = s.cfg.Now(), cmp.Or(effect, d.LastEffect)
 	d.addMessage(message)
 	mark := odb.Once{Key: correctionKey(message), Holder: cmp.Or(earlier.Holder, odb.NewID()), State: odb.OnceDone, Left: Forever, Answer: d.encode()}
-	l.put(ctx, odb.OnceChange{To: mark}, false)
-	if earlier.State == "" && !l.bypassODB.Load() {
+	s.put(ctx, odb.OnceChange{To: mark}, false)
+	if earlier.State == "" && !s.bypassODB.Load() {
 		t.update(func() { t.effects.ownMark = &mark })
 	}
 }
@@ -67,7 +67,7 @@ func (t *Tracker) endCorrection(ctx context.Context, failed bool) {
 	case failed && hasOtherUnknown:
 		t.markCorrection(ctx, "")
 	case t.effects.ownMark != nil && len(t.effects.unknown) == 0:
-		t.ledger.put(ctx, deletion(*t.effects.ownMark), false)
+		t.store.put(ctx, deletion(*t.effects.ownMark), false)
 	}
 }
 
@@ -79,11 +79,11 @@ func (t *Tracker) InterruptedCorrection(ctx context.Context) *Effect {
 	if !t.isCorrection() || !isFirst {
 		return nil
 	}
-	key := detailsOf(t.ledger.lookUp(ctx, correctionKey(t.waiter()))).LastEffect
+	key := detailsOf(t.store.lookUp(ctx, correctionKey(t.waiter()))).LastEffect
 	if key == "" {
 		return nil
 	}
-	if e := t.effectOf(key, t.ledger.lookUp(ctx, key)); e.IsOpen() {
+	if e := t.effectOf(key, t.store.lookUp(ctx, key)); e.IsOpen() {
 		return e
 	}
 	return nil
@@ -91,7 +91,7 @@ func (t *Tracker) InterruptedCorrection(ctx context.Context) *Effect {
 
 // CheckOriginal returns an error if m must not be resent unchanged, because a correction of it may have taken effect.
 // Without the ODB, a message that needs no ODB gets only a warning.
-func (l *Ledger) CheckOriginal(ctx context.Context, m api.Message) (warning string, err error) {
+func (s *Store) CheckOriginal(ctx context.Context, m api.Message) (warning string, err error) {
 	if m.Resolved || m.State == api.MessageDone {
 		return "", nil
 	}
@@ -100,7 +100,7 @@ func (l *Ledger) CheckOriginal(ctx context.Context, m api.Message) (warning stri
 	sources := slices.Compact([]string{textlimit.Prefix(m.Source, maxSource), ""}) // a rejected record or a request has none
 	for _, cid := range slices.Compact(slices.Sorted(slices.Values(correlationIDs(m)))) {
 		for _, source := range sources {
-			mark, err := l.read(ctx, correctionKey(messageRef{CID: cid, Service: m.Service, Source: source}))
+			mark, err := s.read(ctx, correctionKey(messageRef{CID: cid, Service: m.Service, Source: source}))
 			const unchecked = "cannot check whether a correction of it was delivered"
 			switch {
 			case err != nil && m.DeadLetter == "":

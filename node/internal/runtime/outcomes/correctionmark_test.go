@@ -26,10 +26,10 @@ func TestCrashDuringACorrectionGuardsTheOriginal(t *testing.T) {
 		correct := func() *Tracker {
 			c := delivery()
 			c.RepeatID, c.Exchange = name, &trace.Exchange{Details: &trace.Details{Correction: &trace.Correction{}}}
-			return newLedger(db, t.TempDir()).Track(c).(*Tracker)
+			return newStore(db, t.TempDir()).Track(c).(*Tracker)
 		}
 		checkOnOtherNode := func() error {
-			_, err := newLedger(db, t.TempDir()).CheckOriginal(ctx, api.Message{CID: name, Service: "s", Source: "m"})
+			_, err := newStore(db, t.TempDir()).CheckOriginal(ctx, api.Message{CID: name, Service: "s", Source: "m"})
 			return err
 		}
 		failed := correct()

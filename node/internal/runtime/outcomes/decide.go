@@ -27,7 +27,7 @@ type Messages interface {
 type Decision struct {
 	Record api.OnceRecord // as it was before
 
-	ledger  *Ledger
+	store   *Store
 	key     string // not masked
 	waiting []messageRef
 	inOnce  bool  // the key is that of a write inside ctx.once
@@ -40,49 +40,49 @@ type Decision struct {
 
 // Settle records that an operation with an unknown outcome happened. The error is Conflict if the outcome is known,
 // unless in.Force replaces the result of ctx.once.
-func (l *Ledger) Settle(ctx context.Context, in api.OnceDecision) (Decision, error) {
+func (s *Store) Settle(ctx context.Context, in api.OnceDecision) (Decision, error) {
 	const op = "settle"
 	if isEffect(in.Key) {
-		return l.decideEffect(ctx, op, in, true)
+		return s.decideEffect(ctx, op, in, true)
 	}
 	var result bytes.Buffer
 	if !isWrite(in.Key) && (json.Compact(&result, in.Result) != nil || result.Len() > odb.MaxOnceAnswer || !utf8.Valid(in.Result)) {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "a result is required: the JSON that the function would have returned, at most 1 MiB, or null")
 	}
-	o, err := l.undecided(ctx, op, &in)
+	o, err := s.undecided(ctx, op, &in)
 	if err != nil {
 		return Decision{}, err
 	}
 	if isClaim(o.Key) {
-		return l.settleClaim(ctx, in, o, result.Bytes())
+		return s.settleClaim(ctx, in, o, result.Bytes())
 	}
 	if o.State == odb.OnceDone && in.Force && !isWrite(o.Key) {
-		return l.replaceResult(ctx, o, result.Bytes())
+		return s.replaceResult(ctx, o, result.Bytes())
 	}
 	if o.State == odb.OnceDone {
 		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "it has already completed, or another operator has settled or released it")
 	}
 	if isWrite(o.Key) {
-		return l.decideWrite(ctx, op, in, o, true)
+		return s.decideWrite(ctx, op, in, o, true)
 	}
-	changes, err := l.abandonWrites(ctx, in, o)
+	changes, err := s.abandonWrites(ctx, in, o)
 	if err != nil {
 		return Decision{}, err
 	}
-	d, to := detailsOf(o), l.decided(o)
+	d, to := detailsOf(o), s.decided(o)
 	to.Left, to.Answer = cmp.Or(d.Keep, DefaultKeep), result.Bytes()
 	for _, m := range d.Messages {
-		changes = append(changes, l.retain(o.Key, to.Answer, m))
+		changes = append(changes, s.retain(o.Key, to.Answer, m))
 	}
-	return Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages}, l.commit(ctx, op, in, o, slices.Insert(changes, 0, odb.OnceChange{From: &o, To: to}))
+	return Decision{Record: s.describe(o), store: s, key: o.Key, waiting: d.Messages}, s.commit(ctx, op, in, o, slices.Insert(changes, 0, odb.OnceChange{From: &o, To: to}))
 }
 
 // replaceResult corrects a stored result and the copies that failed messages retain.
-func (l *Ledger) replaceResult(ctx context.Context, o odb.Once, result []byte) (Decision, error) {
-	out, to := Decision{Record: l.describe(o), ledger: l, key: o.Key}, l.decided(o)
+func (s *Store) replaceResult(ctx context.Context, o odb.Once, result []byte) (Decision, error) {
+	out, to := Decision{Record: s.describe(o), store: s, key: o.Key}, s.decided(o)
 	to.Left, to.Answer = max(o.Left, DefaultKeep), result
 	changes := []odb.OnceChange{{From: &o, To: to}}
-	if err := l.scan(ctx, retainedKey(o.Key, ""), "", func(retained odb.Once) bool {
+	if err := s.scan(ctx, retainedKey(o.Key, ""), "", func(retained odb.Once) bool {
 		d, corrected := detailsOf(retained), retained
 		d.storedResult = storedResult{Result: result}
 		corrected.Answer = d.encode()
@@ -91,51 +91,51 @@ func (l *Ledger) replaceResult(ctx context.Context, o odb.Once, result []byte) (
 	}); err != nil {
 		return Decision{}, err
 	}
-	return out, l.change(ctx, changes...)
+	return out, s.change(ctx, changes...)
 }
 
 // Release records that an operation did not happen. Unless in.Force is set, a result causes a Conflict,
 // because another operator's decision may have led to it. A response that asks for a retry does not.
-func (l *Ledger) Release(ctx context.Context, in api.OnceDecision) (Decision, error) {
+func (s *Store) Release(ctx context.Context, in api.OnceDecision) (Decision, error) {
 	const op = "release"
 	if len(in.Result) > 0 {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "an operation that did not happen has no result; settle the key to store one")
 	}
 	if isEffect(in.Key) {
-		return l.decideEffect(ctx, op, in, false)
+		return s.decideEffect(ctx, op, in, false)
 	}
-	o, err := l.undecided(ctx, op, &in)
+	o, err := s.undecided(ctx, op, &in)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
 		return Decision{}, err
 	}
 	if isWrite(o.Key) && o.State == odb.OnceLost {
-		return l.decideWrite(ctx, op, in, o, false)
+		return s.decideWrite(ctx, op, in, o, false)
 	}
-	if running := l.checkClaimEnded(op, o); running != nil && !in.Force {
+	if running := s.checkClaimEnded(op, o); running != nil && !in.Force {
 		return Decision{}, running
 	}
-	return l.release(ctx, in, o, err)
+	return s.release(ctx, in, o, err)
 }
 
 // release releases o and the retained copies of its result. err is NotFound if only copies can exist.
-func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, err error) (Decision, error) {
+func (s *Store) release(ctx context.Context, in api.OnceDecision, o odb.Once, err error) (Decision, error) {
 	const op = "release"
-	out, results := Decision{Record: l.describe(o), ledger: l, key: in.Key, waiting: detailsOf(o).Messages}, []odb.Once{}
-	changes, writesErr := l.writesOf(ctx, op, in.Key)
+	out, results := Decision{Record: s.describe(o), store: s, key: in.Key, waiting: detailsOf(o).Messages}, []odb.Once{}
+	changes, writesErr := s.writesOf(ctx, op, in.Key)
 	if writesErr != nil {
 		return Decision{}, writesErr
 	}
 	if o.State != odb.OnceDone || o.Left == 0 {
 		changes = nil // the next attempt skips these writes
 	}
-	to := l.decided(o)
+	to := s.decided(o)
 	if err == nil {
 		if isWrite(o.Key) {
 			to.State = ""
 		}
 		if isClaim(o.Key) {
-			to.Answer = l.releasedClaim(ctx, o)
-			out.unawaited = new(l.cfg.Claims.Unawaited)
+			to.Answer = s.releasedClaim(ctx, o)
+			out.unawaited = new(s.cfg.Claims.Unawaited)
 		}
 		changes = append(changes, odb.OnceChange{From: &o, To: to})
 	}
@@ -143,7 +143,7 @@ func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, e
 		results = append(results, o)
 	}
 	if o.State != odb.OnceLost { // otherwise, any copy is of an earlier operation with this key
-		if err := l.scan(ctx, retainedKey(in.Key, ""), "", func(retained odb.Once) bool {
+		if err := s.scan(ctx, retainedKey(in.Key, ""), "", func(retained odb.Once) bool {
 			d, c := detailsOf(retained), deletion(retained)
 			c.From = &retained
 			out.waiting, results, changes = append(out.waiting, d.Messages...), append(results, retained), append(changes, c)
@@ -156,27 +156,27 @@ func (l *Ledger) release(ctx context.Context, in api.OnceDecision, o odb.Once, e
 		return Decision{}, err
 	}
 	isFinal := func(o odb.Once) bool {
-		result, err := l.decryptResult(ctx, o)
+		result, err := s.decryptResult(ctx, o)
 		return err != nil || ResultWarning(result) == ""
 	}
 	if !in.Force && (strings.HasPrefix(out.Record.Version, decidedMark) || slices.ContainsFunc(results, isFinal)) {
 		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "it has already completed, or another operator has settled or released it; use --force only if it must run again")
 	}
-	return out, l.commit(ctx, op, in, o, changes)
+	return out, s.commit(ctx, op, in, o, changes)
 }
 
 // undecided returns the record that a decision refers to, unless it is running or has changed. It replaces
 // a masked key with the stored one.
-func (l *Ledger) undecided(ctx context.Context, op string, in *api.OnceDecision) (odb.Once, error) {
+func (s *Store) undecided(ctx context.Context, op string, in *api.OnceDecision) (odb.Once, error) {
 	if in.Key == "" {
 		return odb.Once{}, odb.Errorf(odb.Invalid, op, "", "a key is required")
 	}
 	var err error
-	if in.Key, err = l.storedKey(ctx, in.Key); err != nil {
+	if in.Key, err = s.storedKey(ctx, in.Key); err != nil {
 		return odb.Once{}, err
 	}
-	o, err := l.get(ctx, in.Key)
-	switch r := l.describe(o); {
+	o, err := s.get(ctx, in.Key)
+	switch r := s.describe(o); {
 	case err != nil:
 	case in.Version != "" && in.Version != r.Version, o.State == "" && isWrite(in.Key):
 		err = odb.Errorf(odb.Conflict, op, in.Key, "another operator or call has changed it since it was listed")
@@ -189,8 +189,8 @@ func (l *Ledger) undecided(ctx context.Context, op string, in *api.OnceDecision)
 }
 
 // decided returns an expired result that replaces o. Its new holder fences a call that is still running.
-func (l *Ledger) decided(o odb.Once) odb.Once {
-	r := l.describe(o)
+func (s *Store) decided(o odb.Once) odb.Once {
+	r := s.describe(o)
 	return odb.Once{Key: o.Key, Holder: holder(r.Node, decidedMark+odb.NewID(), r.Service, r.CID), State: odb.OnceDone}
 }
 
@@ -201,7 +201,7 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string, p 
 	problems := []error{d.note, err}
 	for i, ref := range d.waiting {
 		if ref.Run != "" && !slices.ContainsFunc(d.waiting[:i], func(m messageRef) bool { return m.Run == ref.Run }) {
-			problems = append(problems, d.ledger.cfg.Steps.RetryAdvice(ref.Run))
+			problems = append(problems, d.store.cfg.Steps.RetryAdvice(ref.Run))
 		}
 		if !ref.Resend || ref.Run != "" {
 			continue
@@ -210,7 +210,7 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string, p 
 			if !ref.matches(m) || slices.Contains(ids, m.ID) {
 				return
 			}
-			unknown, err := d.ledger.unknownOf(ctx, m)
+			unknown, err := d.store.unknownOf(ctx, m)
 			if other := firstOf(unknown, isWrite).Key; other != "" {
 				err = notice(base.NewCause(base.CauseWaitsForOther, "message", m.ID, "key", other), "message %s also waits for %s", m.ID, other)
 			}

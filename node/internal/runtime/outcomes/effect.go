@@ -45,7 +45,7 @@ type Progress struct {
 	Origin  json.RawMessage `json:"origin,omitempty"`  // the caller's
 	Settled bool            `json:"settled,omitempty"` // only an operator has confirmed it
 
-	// The caller's. The ledger stores these fields, but never reads them.
+	// The caller's. The store stores these fields, but never reads them.
 	Asked     bool      `json:"asked,omitempty"`
 	Succeeded string    `json:"succeeded,omitempty"`
 	Run       string    `json:"run,omitempty"`
@@ -85,7 +85,7 @@ func (e *Effect) IsOpen() bool {
 func (e *Effect) IsClosed() bool { return e.stored.State == odb.OnceDone }
 
 // Service returns the service of its last intent.
-func (e *Effect) Service() string { return e.tracker.ledger.describe(e.stored).Service }
+func (e *Effect) Service() string { return e.tracker.store.describe(e.stored).Service }
 
 // Connection returns the connection of its last intent.
 func (e *Effect) Connection() string { return e.details.Connection }
@@ -140,7 +140,7 @@ func (e *Effect) LeaveUnknown(ctx context.Context, in Intent) error {
 	}
 	if e.Question != nil {
 		t := e.tracker
-		t.ledger.cfg.Log.WarnContext(ctx, "outcome is unknown", "kind", e.Question.Kind, "key", e.stored.Key, "connection", in.Connection, "cid", t.root.CID)
+		t.store.cfg.Log.WarnContext(ctx, "outcome is unknown", "kind", e.Question.Kind, "key", e.stored.Key, "connection", in.Connection, "cid", t.root.CID)
 	}
 	e.noteUnknown()
 	return nil
@@ -152,13 +152,13 @@ func (e *Effect) Save(ctx context.Context, keep time.Duration) {
 }
 
 // Delete deletes the record, unless another call or an operator has changed it.
-func (e *Effect) Delete(ctx context.Context) { e.tracker.ledger.put(ctx, deletion(e.stored), false) }
+func (e *Effect) Delete(ctx context.Context) { e.tracker.store.put(ctx, deletion(e.stored), false) }
 
 func (e *Effect) describe(in Intent) {
 	t, d := e.tracker, &e.details
 	d.At, d.Connection, d.Target = in.At, in.Connection, textlimit.Bytes(in.Target, maxSource)
 	if in.At.IsZero() {
-		d.At = t.ledger.cfg.Now()
+		d.At = t.store.cfg.Now()
 	}
 	d.addMessage(t.waiter())
 	for _, part := range in.Parts {
@@ -168,10 +168,10 @@ func (e *Effect) describe(in Intent) {
 	if !in.OmitKeys {
 		d.Keys = t.businessKeys()
 	}
-	t.ledger.setContentRule(d, t.root)
+	t.store.setContentRule(d, t.root)
 	t.noteCorrection(d)
 	if !d.Hidden {
-		visible := func(text string) string { return textlimit.Bytes(t.ledger.cfg.Secrets.Mask(text), maxEffectText) }
+		visible := func(text string) string { return textlimit.Bytes(t.store.cfg.Secrets.Mask(text), maxEffectText) }
 		d.Text, d.Recipients, d.Subject = visible(in.Value), visible(in.Recipients), visible(in.Subject)
 	}
 }
@@ -179,7 +179,7 @@ func (e *Effect) describe(in Intent) {
 // replace stores the record under a new holder.
 func (e *Effect) replace(ctx context.Context, serviceName string, state odb.OnceState, left time.Duration) error {
 	t, previous := e.tracker, e.stored.Holder
-	e.stored.Holder = holder(t.ledger.cfg.Node, odb.NewID(), serviceName, t.root.CID)
+	e.stored.Holder = holder(t.store.cfg.Node, odb.NewID(), serviceName, t.root.CID)
 	if !e.store(ctx, state, left, previous) {
 		return errChanged()
 	}
@@ -192,7 +192,7 @@ func (e *Effect) store(ctx context.Context, state odb.OnceState, left time.Durat
 	if previous != "" {
 		holders = append(holders, previous)
 	}
-	return e.tracker.ledger.put(ctx, odb.OnceChange{To: e.stored, Holders: holders}, false)
+	return e.tracker.store.put(ctx, odb.OnceChange{To: e.stored, Holders: holders}, false)
 }
 
 // errChanged makes a message start again without using an attempt.

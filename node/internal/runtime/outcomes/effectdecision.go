@@ -8,36 +8,36 @@ import (
 )
 
 // decideEffect records whether the open intent of an effect has happened.
-func (l *Ledger) decideEffect(ctx context.Context, op string, in api.OnceDecision, happened bool) (Decision, error) {
+func (s *Store) decideEffect(ctx context.Context, op string, in api.OnceDecision, happened bool) (Decision, error) {
 	if len(in.Result) > 0 && string(in.Result) != "null" {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "this operation has no result; omit it")
 	}
-	o, err := l.undecided(ctx, op, &in)
+	o, err := s.undecided(ctx, op, &in)
 	if err != nil {
 		return Decision{}, err
 	}
 	if o.State != odb.OnceLost {
 		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "the server has confirmed it, or another operator has settled or released it")
 	}
-	d, to := effectDetailsOf(o), l.decided(o)
-	corrected := l.correctionOf(ctx, d)
+	d, to := effectDetailsOf(o), s.decided(o)
+	corrected := s.correctionOf(ctx, d)
 	d.resolve(happened)
 	d.Effect.Settled = happened
-	d.At = l.cfg.Now()
+	d.At = s.cfg.Now()
 	to.Left, to.Answer = Forever, d.encode()
-	out := Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages, correction: corrected}
+	out := Decision{Record: s.describe(o), store: s, key: o.Key, waiting: d.Messages, correction: corrected}
 	if !happened {
-		q := l.questionOf(&d)
+		q := s.questionOf(&d)
 		out.unawaited = &q.Unawaited
 		if q.NoResend {
 			out.waiting = nil
 		}
 	}
-	return out, l.commit(ctx, op, in, o, []odb.OnceChange{{From: &o, To: to}})
+	return out, s.commit(ctx, op, in, o, []odb.OnceChange{{From: &o, To: to}})
 }
 
 // questionOf returns what an operator sees of an effect.
-func (l *Ledger) questionOf(d *details) Question {
+func (s *Store) questionOf(d *details) Question {
 	var p Progress
 	if d.Effect != nil {
 		p = *d.Effect
@@ -45,8 +45,8 @@ func (l *Ledger) questionOf(d *details) Question {
 	switch {
 	case p.Question != nil:
 		return *p.Question
-	case l.cfg.Question != nil:
-		return l.cfg.Question(p)
+	case s.cfg.Question != nil:
+		return s.cfg.Question(p)
 	}
 	return Question{}
 }

@@ -22,25 +22,25 @@ func (e *Effect) StoredKey() string { return e.stored.Key }
 
 // LookUp returns an effect as far as this node can know it.
 func (t *Tracker) LookUp(ctx context.Context, key string) *Effect {
-	if !t.ledger.bypassODB.Load() {
+	if !t.store.bypassODB.Load() {
 		if e, err := t.Read(ctx, key); err == nil {
 			return e
 		}
 	}
-	o, _ := t.ledger.outbox.get(effectPrefix + key)
+	o, _ := t.store.outbox.get(effectPrefix + key)
 	return t.effectOf(effectPrefix+key, o)
 }
 
 // Read returns an effect. It fails if only the ODB can have its record, and is unavailable.
 func (t *Tracker) Read(ctx context.Context, key string) (*Effect, error) {
-	l := t.ledger
+	s := t.store
 	var o odb.Once
-	err := l.briefly(ctx, func(ctx context.Context) error {
-		if err := l.admitGroups(ctx); err != nil {
+	err := s.briefly(ctx, func(ctx context.Context) error {
+		if err := s.admitGroups(ctx); err != nil {
 			return err
 		}
 		var err error
-		o, err = l.read(ctx, effectPrefix+key)
+		o, err = s.read(ctx, effectPrefix+key)
 		return err
 	})
 	if err != nil {
@@ -52,10 +52,10 @@ func (t *Tracker) Read(ctx context.Context, key string) (*Effect, error) {
 // ReadGroup returns the effects whose keys start with a prefix, by key. Without the ODB, a retry fails, and a first
 // attempt gets those that this node has.
 func (t *Tracker) ReadGroup(ctx context.Context, prefix string) (map[string]*Effect, error) {
-	l, found := t.ledger, map[string]odb.Once{}
-	if t.isRetry() || !l.bypassODB.Load() {
-		err := l.briefly(ctx, func(ctx context.Context) error {
-			return l.scan(ctx, effectPrefix+prefix, "", func(o odb.Once) bool {
+	s, found := t.store, map[string]odb.Once{}
+	if t.isRetry() || !s.bypassODB.Load() {
+		err := s.briefly(ctx, func(ctx context.Context) error {
+			return s.scan(ctx, effectPrefix+prefix, "", func(o odb.Once) bool {
 				found[o.Key] = o
 				return true
 			})
@@ -64,7 +64,7 @@ func (t *Tracker) ReadGroup(ctx context.Context, prefix string) (map[string]*Eff
 			return nil, err
 		}
 	}
-	maps.Copy(found, l.outbox.withPrefix(effectPrefix+prefix))
+	maps.Copy(found, s.outbox.withPrefix(effectPrefix+prefix))
 	group := make(map[string]*Effect, len(found))
 	for key, o := range found {
 		e := t.effectOf(key, o)
@@ -74,24 +74,24 @@ func (t *Tracker) ReadGroup(ctx context.Context, prefix string) (map[string]*Eff
 }
 
 // IsUpgraded reports whether this node has learned from the ODB that every member supports [Tracker.ReadGroup].
-func (t *Tracker) IsUpgraded() bool { return t.ledger.readsGroups.Load() }
+func (t *Tracker) IsUpgraded() bool { return t.store.readsGroups.Load() }
 
 // HasLocal reports whether this node has an effect with a prefix that the ODB does not have yet.
 func (t *Tracker) HasLocal(prefix string) bool {
-	return len(t.ledger.outbox.withPrefix(effectPrefix+prefix)) > 0
+	return len(t.store.outbox.withPrefix(effectPrefix+prefix)) > 0
 }
 
-func (l *Ledger) admitGroups(ctx context.Context) error {
-	if l.cfg.AdmitGroups == nil {
+func (s *Store) admitGroups(ctx context.Context) error {
+	if s.cfg.AdmitGroups == nil {
 		return nil
 	}
-	_, err := admitOnce(ctx, &l.readsGroups, l.cfg.AdmitGroups)
+	_, err := admitOnce(ctx, &s.readsGroups, s.cfg.AdmitGroups)
 	return err
 }
 
 // Undecided returns the effects on a connection whose outcome is unknown, oldest first. It needs the ODB.
 func (t *Tracker) Undecided(ctx context.Context, connection string) (all []*Effect, err error) {
-	_, err = t.ledger.eachUnknown(ctx, func(_ string, o odb.Once, d *details) {
+	_, err = t.store.eachUnknown(ctx, func(_ string, o odb.Once, d *details) {
 		if isEffect(o.Key) && d.Connection == connection {
 			all = append(all, t.effectOf(o.Key, o))
 		}

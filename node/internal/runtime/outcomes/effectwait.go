@@ -73,12 +73,12 @@ func (t *Tracker) waiter() messageRef {
 func (e *Effect) Await(ctx context.Context) error {
 	previous := e.stored.Holder
 	if e.stored.State == odb.OnceBegun { // a new holder fences a node that has lost its lease
-		r := e.tracker.ledger.describe(e.stored)
+		r := e.tracker.store.describe(e.stored)
 		e.stored.Holder = holder(r.Node, odb.NewID(), r.Service, r.CID)
 	}
 	e.details.addMessage(e.tracker.waiter())
 	e.stored.State, e.stored.Left, e.stored.Answer = odb.OnceLost, Forever, e.details.encode()
-	if !e.tracker.ledger.put(ctx, odb.OnceChange{To: e.stored, Holders: []string{previous}}, false) {
+	if !e.tracker.store.put(ctx, odb.OnceChange{To: e.stored, Holders: []string{previous}}, false) {
 		return errChanged()
 	}
 	e.noteUnknown()

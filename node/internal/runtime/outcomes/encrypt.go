@@ -47,13 +47,13 @@ func mayBeConfidential(o odb.Once) bool {
 }
 
 // decrypt restores the confidential part of d. d.Encrypted remains set if it is unreadable.
-func (l *Ledger) decrypt(ctx context.Context, d *details) {
+func (s *Store) decrypt(ctx context.Context, d *details) {
 	if d.Encrypted == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, odbWait) // for fetching a missing key
 	defer cancel()
-	plain, err := l.cfg.Cipher.DecryptValue(ctx, d.Encrypted, purpose)
+	plain, err := s.cfg.Cipher.DecryptValue(ctx, d.Encrypted, purpose)
 	var part confidential
 	if err == nil && json.Unmarshal(plain, &part) == nil {
 		d.confidential = part
@@ -62,13 +62,13 @@ func (l *Ledger) decrypt(ctx context.Context, d *details) {
 }
 
 // encrypt returns o with the details d. It encrypts their confidential part, unless they have an encrypted one.
-func (l *Ledger) encrypt(o odb.Once, d details) (odb.Once, error) {
+func (s *Store) encrypt(o odb.Once, d details) (odb.Once, error) {
 	if d.Encrypted == nil {
 		plain, err := json.Marshal(d.confidential)
 		if err != nil {
 			return o, err
 		}
-		if d.Encrypted, err = l.cfg.Cipher.EncryptValue(plain, purpose); err != nil {
+		if d.Encrypted, err = s.cfg.Cipher.EncryptValue(plain, purpose); err != nil {
 			return o, fmt.Errorf("encrypt the record %s: %w", o.Key, err)
 		}
 	}
@@ -78,8 +78,8 @@ func (l *Ledger) encrypt(o odb.Once, d details) (odb.Once, error) {
 }
 
 // admitEncryption reports whether every member can read encrypted records. The error means that this is unknown.
-func (l *Ledger) admitEncryption(ctx context.Context) (bool, error) {
-	return admitOnce(ctx, &l.encrypts, l.cfg.AdmitEncryption)
+func (s *Store) admitEncryption(ctx context.Context) (bool, error) {
+	return admitOnce(ctx, &s.encrypts, s.cfg.AdmitEncryption)
 }
 
 // admitOnce asks a gate until it has admitted a format, and remembers that.
@@ -100,12 +100,12 @@ func admitOnce(ctx context.Context, admitted *atomic.Bool, gate func(context.Con
 
 // Encrypted returns a record as the ODB must store it: encrypted with the current key, unless a member could not
 // read that. A part that this node cannot decrypt is retained.
-func (l *Ledger) Encrypted(ctx context.Context, o odb.Once) (odb.Once, error) {
+func (s *Store) Encrypted(ctx context.Context, o odb.Once) (odb.Once, error) {
 	if o.State == "" {
 		o.Answer = nil // a replicated ODB logs the whole change
 	}
 	if resultOf(o).isConfidential() {
-		return l.withCurrentResult(ctx, o)
+		return s.withCurrentResult(ctx, o)
 	}
 	if !mayBeConfidential(o) {
 		return o, nil
@@ -116,29 +116,29 @@ func (l *Ledger) Encrypted(ctx context.Context, o odb.Once) (odb.Once, error) {
 		return o, nil
 	}
 	if d.Encrypted == nil {
-		if admitted, err := l.admitEncryption(ctx); !admitted {
+		if admitted, err := s.admitEncryption(ctx); !admitted {
 			return o, err
 		}
 	}
-	key, err := l.cfg.Cipher.CurrentKey(ctx)
+	key, err := s.cfg.Cipher.CurrentKey(ctx)
 	if err != nil {
 		return o, err
 	}
 	if security.EncryptedBy(d.Encrypted) == key && d.isEmpty() {
 		return o, nil
 	}
-	l.decrypt(ctx, &d)
-	return l.encrypt(o, d)
+	s.decrypt(ctx, &d)
+	return s.encrypt(o, d)
 }
 
-// encryptedLocally is [Ledger.Encrypted] for the outbox. It needs no ODB, and never loses a record.
-func (l *Ledger) encryptedLocally(o odb.Once) odb.Once {
-	if r := resultOf(o); r.Result != nil && r.isConfidential() && l.encryptsResults.Load() {
-		o, err := l.encryptResult(o, r.Result)
-		l.outbox.report(err)
+// encryptedLocally is [Store.Encrypted] for the outbox. It needs no ODB, and never loses a record.
+func (s *Store) encryptedLocally(o odb.Once) odb.Once {
+	if r := resultOf(o); r.Result != nil && r.isConfidential() && s.encryptsResults.Load() {
+		o, err := s.encryptResult(o, r.Result)
+		s.outbox.report(err)
 		return o
 	}
-	if !l.encrypts.Load() || !mayBeConfidential(o) {
+	if !s.encrypts.Load() || !mayBeConfidential(o) {
 		return o
 	}
 	d := detailsOf(o)
@@ -146,7 +146,7 @@ func (l *Ledger) encryptedLocally(o odb.Once) odb.Once {
 	if d.isEmpty() {
 		return o
 	}
-	o, err := l.encrypt(o, d)
-	l.outbox.report(err)
+	o, err := s.encrypt(o, d)
+	s.outbox.report(err)
 	return o
 }

@@ -17,13 +17,13 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
 const pin = "PIN-52525"
 
-// sharedRing is the key ring of all ledgers that do not rotate keys.
+// sharedRing is the key ring of all stores that do not rotate keys.
 var sharedRing = sync.OnceValue(func() *security.Keyring {
 	dir, err := os.MkdirTemp("", "outcomes")
 	if err != nil {
@@ -37,15 +37,15 @@ var sharedRing = sync.OnceValue(func() *security.Keyring {
 	return ring
 })
 
-// useNewRing gives a ledger its own keys, and returns the store that rotates them.
-func useNewRing(t *testing.T, l *Ledger, db odb.Durable) (*security.Keyring, *durable.Store) {
+// useNewRing gives s its own keys, and returns the store that rotates them.
+func useNewRing(t *testing.T, s *Store, db odb.Durable) (*security.Keyring, *durable.Store) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "keys")
 	mustSucceed(t, os.Mkdir(dir, 0o700))
 	ring, err := security.OpenKeyring(filepath.Join(dir, "secrets.keys"))
 	mustSucceed(t, err)
-	store := durable.New(durable.Config{ODB: durable.FixedODB{Store: db}, Ring: ring, External: func() durable.External { return l }})
-	l.cfg.Cipher = store
+	store := durable.New(durable.Config{ODB: durable.FixedODB{Store: db}, Ring: ring, External: func() durable.External { return s }})
+	s.cfg.Cipher = store
 	return ring, store
 }
 
@@ -60,8 +60,8 @@ func olderMember(context.Context) error { return odb.Errorf(odb.Invalid, "", "",
 
 // writePins sends the pin to two addresses, and returns how many writes were sent. The first has the given outcome,
 // so an unknown one gets a warning that quotes the second.
-func writePins(ctx context.Context, l *Ledger, first service.WriteOutcome) (sent int, err error) {
-	tracker := l.Track(delivery())
+func writePins(ctx context.Context, s *Store, first service.WriteOutcome) (sent int, err error) {
+	tracker := s.Track(delivery())
 	for i, outcome := range []service.WriteOutcome{first, service.WriteExecuted} {
 		var end func(service.WriteOutcome)
 		end, err = tracker.RecordWrite(ctx, service.DeviceWrite{Connection: "plc", Target: fmt.Sprint(i), Value: []byte(pin), Text: pin})
@@ -75,39 +75,39 @@ func writePins(ctx context.Context, l *Ledger, first service.WriteOutcome) (sent
 }
 
 // storedText returns all details in the ODB and in the outbox.
-func storedText(t *testing.T, l *Ledger) string {
+func storedText(t *testing.T, s *Store) string {
 	t.Helper()
 	var text strings.Builder
-	all, _ := l.cfg.Store.ListOnces(t.Context(), odb.OnceQuery{Limit: 1000}) // the ODB may be closed
+	all, _ := s.cfg.ODB.ListOnces(t.Context(), odb.OnceQuery{Limit: 1000}) // the ODB may be closed
 	for _, o := range all {
 		text.Write(o.Answer)
 	}
-	restarted := outbox{dir: l.cfg.Dir, log: l.cfg.Log}
+	restarted := outbox{dir: s.cfg.Dir, log: s.cfg.Log}
 	for _, o := range restarted.writes() {
 		text.Write(o.Answer)
 	}
 	return text.String()
 }
 
-func wantEncrypted(t *testing.T, l *Ledger) {
+func wantEncrypted(t *testing.T, s *Store) {
 	t.Helper()
-	if text := storedText(t, l); !strings.Contains(text, `"encrypted"`) || strings.Contains(text, pin) || strings.Contains(text, digest(pin)) {
+	if text := storedText(t, s); !strings.Contains(text, `"encrypted"`) || strings.Contains(text, pin) || strings.Contains(text, digest(pin)) {
 		t.Errorf("want no pin and no digest of it in %s", text)
 	}
 }
 
 // wantPinFor checks the one unknown outcome with and without the permission.
-func wantPinFor(t *testing.T, l *Ledger) {
+func wantPinFor(t *testing.T, s *Store) {
 	t.Helper()
-	if r := listLost(t, l, 1)[0]; r.Value != pin || r.Withheld != "" || !strings.Contains(r.Warning, "starting with plc 1 = "+pin+". Releasing") {
+	if r := listLost(t, s, 1)[0]; r.Value != pin || r.Withheld != "" || !strings.Contains(r.Warning, "starting with plc 1 = "+pin+". Releasing") {
 		t.Errorf("with the permission: %+v", r)
 	}
-	wantWithheld(t, l, content.Permission{}, outcomeswire.WithheldRole)
+	wantWithheld(t, s, content.Permission{}, outcomeapi.WithheldRole)
 }
 
-func wantWithheld(t *testing.T, l *Ledger, p content.Permission, why string) {
+func wantWithheld(t *testing.T, s *Store, p content.Permission, why string) {
 	t.Helper()
-	page, err := l.List(t.Context(), outcomeswire.ListOnceInput{Lost: true, Limit: 10}, p)
+	page, err := s.List(t.Context(), outcomeapi.ListOnceInput{Lost: true, Limit: 10}, p)
 	mustSucceed(t, err)
 	text, err := json.Marshal(page)
 	mustSucceed(t, err)
@@ -117,19 +117,19 @@ func wantWithheld(t *testing.T, l *Ledger, p content.Permission, why string) {
 }
 
 func TestWrittenValuesAreEncryptedAndNeedThePermission(t *testing.T) {
-	l := newLedger(openODB(t), t.TempDir())
-	writePins(t.Context(), l, service.WriteUnknown)
-	wantEncrypted(t, l)
-	wantPinFor(t, l)
-	d, err := l.Settle(t.Context(), api.OnceDecision{Key: listLost(t, l, 1)[0].Key})
+	s := newStore(openODB(t), t.TempDir())
+	writePins(t.Context(), s, service.WriteUnknown)
+	wantEncrypted(t, s)
+	wantPinFor(t, s)
+	d, err := s.Settle(t.Context(), api.OnceDecision{Key: listLost(t, s, 1)[0].Key})
 	if err != nil || strings.Contains(fmt.Sprint(d.Record), pin) {
 		t.Errorf("decided %+v, %v", d.Record, err)
 	}
-	wantEncrypted(t, l)
-	if sent, _ := writePins(t.Context(), l, service.WriteExecuted); sent != 0 { // an operator must confirm both
+	wantEncrypted(t, s)
+	if sent, _ := writePins(t.Context(), s, service.WriteExecuted); sent != 0 { // an operator must confirm both
 		t.Errorf("the redelivery has sent %d writes", sent)
 	}
-	wantEncrypted(t, l)
+	wantEncrypted(t, s)
 }
 
 func TestEveryWarningHidesItsWrites(t *testing.T) {
@@ -156,59 +156,59 @@ func TestMessageSettingsHideWrittenValues(t *testing.T) {
 	for name, rule := range map[string]api.ContentRule{"content=none": {Hidden: true}, "redact": {Redact: []string{"pin"}}} {
 		t.Run(name, func(t *testing.T) {
 			hide := func(string) api.ContentRule { return rule }
-			later := newLedger(openODB(t), t.TempDir())
+			later := newStore(openODB(t), t.TempDir())
 			writePins(t.Context(), later, service.WriteUnknown)
 			show := later.cfg.ContentRule
 			later.cfg.ContentRule = hide
-			wantWithheld(t, later, admin, outcomeswire.WithheldSettings)
+			wantWithheld(t, later, admin, outcomeapi.WithheldSettings)
 
-			l := newLedger(openODB(t), t.TempDir())
-			l.cfg.ContentRule, l.cfg.AdmitEncryption = hide, olderMember
-			writePins(t.Context(), l, service.WriteUnknown)
-			if text := storedText(t, l); strings.Contains(text, pin) {
+			s := newStore(openODB(t), t.TempDir())
+			s.cfg.ContentRule, s.cfg.AdmitEncryption = hide, olderMember
+			writePins(t.Context(), s, service.WriteUnknown)
+			if text := storedText(t, s); strings.Contains(text, pin) {
 				t.Errorf("stored %s", text)
 			}
-			l.cfg.ContentRule = show
-			wantWithheld(t, l, admin, outcomeswire.WithheldSettings)
+			s.cfg.ContentRule = show
+			wantWithheld(t, s, admin, outcomeapi.WithheldSettings)
 		})
 	}
 }
 
 func TestRecordsOfAMixedClusterAreEncryptedByARotation(t *testing.T) {
 	db, ctx := openODB(t), t.Context()
-	l := newLedger(db, t.TempDir())
-	admit := l.cfg.AdmitEncryption
-	l.cfg.AdmitEncryption = olderMember
-	writePins(ctx, l, service.WriteUnknown)
+	s := newStore(db, t.TempDir())
+	admit := s.cfg.AdmitEncryption
+	s.cfg.AdmitEncryption = olderMember
+	writePins(ctx, s, service.WriteUnknown)
 	released := fmt.Sprintf(`"value":%q,"text":%q`, digest(pin), pin)
-	if text := storedText(t, l); !strings.Contains(text, released) || strings.Contains(text, "encrypted") {
+	if text := storedText(t, s); !strings.Contains(text, released) || strings.Contains(text, "encrypted") {
 		t.Fatalf("an older member cannot read %s", text)
 	}
-	wantPinFor(t, l)
-	l.cfg.AdmitEncryption = admit
-	version := listLost(t, l, 1)[0].Version
-	if changed, _, err := l.Reencrypt(ctx); changed != 2 || err != nil {
+	wantPinFor(t, s)
+	s.cfg.AdmitEncryption = admit
+	version := listLost(t, s, 1)[0].Version
+	if changed, _, err := s.Reencrypt(ctx); changed != 2 || err != nil {
 		t.Errorf("encrypted %d records, want 2: %v", changed, err)
 	}
-	wantEncrypted(t, l)
-	wantPinFor(t, l)
-	if got := listLost(t, l, 1)[0].Version; got != version {
+	wantEncrypted(t, s)
+	wantPinFor(t, s)
+	if got := listLost(t, s, 1)[0].Version; got != version {
 		t.Errorf("the version has changed from %s to %s", version, got)
 	}
 }
 
 func TestRecordsOutliveTheirKey(t *testing.T) {
 	db, ctx := openODB(t), t.Context()
-	l := newLedger(db, t.TempDir())
-	ring, store := useNewRing(t, l, db)
-	writePins(ctx, l, service.WriteUnknown)
+	s := newStore(db, t.TempDir())
+	ring, store := useNewRing(t, s, db)
+	writePins(ctx, s, service.WriteUnknown)
 	const onces = 2*pageSize + 1
 	keys := details{confidential: confidential{Keys: []api.BusinessKey{{Name: "patient", Value: pin}}}}
 	for i := range onces {
 		o := odb.Once{Key: fmt.Sprint("k", i), Holder: holder("n", "v", "other", ""), State: odb.OnceLost, Left: time.Hour, Answer: keys.encode()}
-		mustSucceed(t, l.change(ctx, odb.OnceChange{To: o}))
+		mustSucceed(t, s.change(ctx, odb.OnceChange{To: o}))
 	}
-	wantEncrypted(t, l)
+	wantEncrypted(t, s)
 	old := ring.Primary()
 	_, err := ring.Rotate()
 	mustSucceed(t, err)
@@ -221,7 +221,7 @@ func TestRecordsOutliveTheirKey(t *testing.T) {
 		}
 	}
 	mustSucceed(t, ring.Forget(old))
-	page, err := l.List(ctx, outcomeswire.ListOnceInput{Lost: true, Limit: 1000}, content.For(odb.Admin, odb.Admin))
+	page, err := s.List(ctx, outcomeapi.ListOnceInput{Lost: true, Limit: 1000}, content.For(odb.Admin, odb.Admin))
 	if len(page.Items) != onces+1 {
 		t.Fatalf("listed %d records: %v", len(page.Items), err)
 	}
@@ -236,39 +236,39 @@ func TestOutboxIsEncryptedAndFollowsARotation(t *testing.T) {
 	testkit.NoRerun(t)
 	down, db, ctx := openODB(t), openODB(t), t.Context()
 	down.Close()
-	l := newLedger(down, testkit.DataDir(t))
-	ring, _ := useNewRing(t, l, db)
-	_, err := l.admitEncryption(ctx) // as Run did before the ODB failed
+	s := newStore(down, testkit.DataDir(t))
+	ring, _ := useNewRing(t, s, db)
+	_, err := s.admitEncryption(ctx) // as Run did before the ODB failed
 	mustSucceed(t, err)
-	if sent, _ := writePins(ctx, l, service.WriteUnknown); sent != 2 {
+	if sent, _ := writePins(ctx, s, service.WriteUnknown); sent != 2 {
 		t.Fatalf("sent %d writes without the ODB, want 2", sent)
 	}
-	wantEncrypted(t, l)
+	wantEncrypted(t, s)
 	old := ring.Primary()
 	_, err = ring.Rotate()
 	mustSucceed(t, err)
-	l.cfg.Store = db
-	listLost(t, l, 1)
+	s.cfg.ODB = db
+	listLost(t, s, 1)
 	mustSucceed(t, ring.Forget(old))
-	wantPinFor(t, l)
+	wantPinFor(t, s)
 }
 
 func TestWritesAreNotRepeatedWithoutTheKey(t *testing.T) {
 	db, ctx := openODB(t), t.Context()
-	writer, l := newLedger(db, t.TempDir()), newLedger(db, t.TempDir())
+	writer, s := newStore(db, t.TempDir()), newStore(db, t.TempDir())
 	useNewRing(t, writer, db)
 	writePins(ctx, writer, service.WriteUnknown)
-	wantWithheld(t, l, content.For(odb.Admin, odb.Admin), outcomeswire.WithheldKey)
-	if sent, err := writePins(ctx, l, service.WriteExecuted); sent != 0 || err == nil {
+	wantWithheld(t, s, content.For(odb.Admin, odb.Admin), outcomeapi.WithheldKey)
+	if sent, err := writePins(ctx, s, service.WriteExecuted); sent != 0 || err == nil {
 		t.Errorf("before the decision, sent %d writes: %v", sent, err)
 	}
-	if changed, unreadable, err := l.Reencrypt(ctx); changed != 0 || unreadable != 2 || err != nil {
+	if changed, unreadable, err := s.Reencrypt(ctx); changed != 0 || unreadable != 2 || err != nil {
 		t.Errorf("changed %d records and found %d unreadable ones: %v", changed, unreadable, err)
 	}
 	wantPinFor(t, writer)
-	_, err := l.Settle(ctx, api.OnceDecision{Key: listLost(t, l, 1)[0].Key})
+	_, err := s.Settle(ctx, api.OnceDecision{Key: listLost(t, s, 1)[0].Key})
 	mustSucceed(t, err)
-	if sent, err := writePins(ctx, l, service.WriteExecuted); sent != 0 || !strings.Contains(fmt.Sprint(err), "cannot decrypt") {
+	if sent, err := writePins(ctx, s, service.WriteExecuted); sent != 0 || !strings.Contains(fmt.Sprint(err), "cannot decrypt") {
 		t.Errorf("after the decision, sent %d writes: %v", sent, err)
 	}
 }

@@ -14,25 +14,25 @@ func request(cid, id string) *service.Call {
 
 func TestWritesBelongToTheRequestNotToItsCorrelationID(t *testing.T) {
 	testkit.NoRerun(t)
-	l, ctx := newLedger(openODB(t), t.TempDir()), t.Context()
-	attempt(ctx, l, request("shared", "a"), service.WriteUnknown)
-	if sent, _ := attempt(ctx, l, request("shared", "b"), service.WriteExecuted); !sent {
+	s, ctx := newStore(openODB(t), t.TempDir()), t.Context()
+	attempt(ctx, s, request("shared", "a"), service.WriteUnknown)
+	if sent, _ := attempt(ctx, s, request("shared", "b"), service.WriteExecuted); !sent {
 		t.Error("another request with the same correlation ID has not written")
 	}
-	if sent, _ := attempt(ctx, l, request("another", "a"), service.WriteExecuted); sent {
+	if sent, _ := attempt(ctx, s, request("another", "a"), service.WriteExecuted); sent {
 		t.Error("the sender's retry has repeated a write whose outcome is unknown")
 	}
 	for id, waits := range map[string]bool{"a": true, "b": false} {
-		if _, err := l.CheckResend(ctx, api.Message{CID: "shared", Service: "s", Request: id}, false); (err != nil) != waits {
+		if _, err := s.CheckResend(ctx, api.Message{CID: "shared", Service: "s", Request: id}, false); (err != nil) != waits {
 			t.Errorf("resend of %s: got %v, want an error: %t", id, err, waits)
 		}
 	}
 }
 
 func TestFailedMessageRetainsIDsUntilItSucceeds(t *testing.T) {
-	l, ctx := newLedger(openODB(t), t.TempDir()), t.Context()
+	s, ctx := newStore(openODB(t), t.TempDir()), t.Context()
 	run := func(c *service.Call, use string, failed bool) (retained string) {
-		tracker := l.Track(c).(*Tracker)
+		tracker := s.Track(c).(*Tracker)
 		for _, id := range []string{"x", "y"} {
 			if found, err := tracker.RetainsID(ctx, id); err != nil {
 				t.Fatal(err)

@@ -98,23 +98,23 @@ func (t *Tracker) load(ctx context.Context, j *journal, all bool) {
 		limit = math.MaxInt
 	}
 	var records map[string]odb.Once
-	records, j.complete = t.ledger.knownWrites(ctx, limit)
+	records, j.complete = t.store.knownWrites(ctx, limit)
 	for _, o := range records {
 		t.adopt(ctx, j, o, len(records))
 	}
 }
 
 func (t *Tracker) adopt(ctx context.Context, j *journal, o odb.Once, total int) {
-	_, concurrent := t.ledger.active.Load(o.Key)
+	_, concurrent := t.store.active.Load(o.Key)
 	w := &write{Once: o, details: detailsOf(o), earlier: true}
 	switch d := &w.details; {
 	case j.has(o.Key), concurrent && d.Once == "":
 	case j.owns(o.Key, d, total):
-		t.ledger.decrypt(ctx, d)
+		t.store.decrypt(ctx, d)
 		j.writes = append(j.writes, w)
 	case !t.repeats, o.State != odb.OnceDone, d.Held != "", d.Journal == closedJournal, !slices.Equal(d.Batch, t.batch()):
 	case slices.ContainsFunc(d.Messages, func(m messageRef) bool { return m.Identity == t.message.Identity }):
-		t.ledger.decrypt(ctx, d)
+		t.store.decrypt(ctx, d)
 		j.others = append(slices.DeleteFunc(j.others, func(e *write) bool { return e.Key == w.Key }), w)
 	}
 }
@@ -153,30 +153,30 @@ func (d *details) sameAddress(now *details) bool {
 func (d *details) sameWrite(now *details) bool { return d.sameAddress(now) && d.Value == now.Value }
 
 // deviceID identifies a connection across renames, for as long as it leads to the same device.
-func (l *Ledger) deviceID(connection string) string {
-	if snap := l.snapshot.Load(); snap != nil {
-		if s, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", connection); ok {
+func (s *Store) deviceID(connection string) string {
+	if snap := s.snapshot.Load(); snap != nil {
+		if spec, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", connection); ok {
 			d, _ := snap.Get("outgoing", connection)
 			var at struct {
 				Path   string
 				Serial struct{ Node, Device string }
 			}
-			if settings, err := json.Marshal(s.Settings); err == nil {
+			if settings, err := json.Marshal(spec.Settings); err == nil {
 				_ = json.Unmarshal(settings, &at) // each protocol has only some of the fields
 			}
-			return digest(d.ID, s.Host, strconv.Itoa(s.Port), at.Path, at.Serial.Node, at.Serial.Device)
+			return digest(d.ID, spec.Host, strconv.Itoa(spec.Port), at.Path, at.Serial.Node, at.Serial.Device)
 		}
 	}
 	return digest(connection)
 }
 
-func (l *Ledger) isDevice(connection string) bool {
-	snap := l.snapshot.Load()
+func (s *Store) isDevice(connection string) bool {
+	snap := s.snapshot.Load()
 	if snap == nil {
 		return false
 	}
-	s, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", connection)
-	return ok && isDeviceType(s)
+	spec, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", connection)
+	return ok && isDeviceType(spec)
 }
 
 func isDeviceType(s *odb.OutgoingSpec) bool { return s.Type == "modbus" || s.Type == "opcua" }

@@ -13,9 +13,9 @@ import (
 
 // writeAll runs a call that writes values, each VALUE or VALUE@CONNECTION, to one address and catches all
 // errors. It ends at the value 9, whose response is lost. It returns the values that were sent.
-func writeAll(t *testing.T, l *Ledger, c *service.Call, values string) (sent string) {
+func writeAll(t *testing.T, s *Store, c *service.Call, values string) (sent string) {
 	t.Helper()
-	tracker, failed := l.Track(c), false
+	tracker, failed := s.Track(c), false
 	for word := range strings.FieldsSeq(values) {
 		value, connection, _ := strings.Cut(word, "@")
 		end, err := tracker.RecordWrite(t.Context(), service.DeviceWrite{Service: c.Service, Connection: connection, Value: []byte(value)})
@@ -48,39 +48,39 @@ func TestReplaySkipsOnlyTheSameWrite(t *testing.T) {
 		"legacy same":      {{"settle", "1 9 3", "3"}},
 		"legacy inserted":  {{"settle", "7 1 9 3", ""}, {"release", "7 1 9 3", "73"}},
 	} {
-		l, c := newLedger(db, t.TempDir()), delivery()
+		s, c := newStore(db, t.TempDir()), delivery()
 		c.Message.ID = name
-		writeAll(t, l, c, "1 9")
+		writeAll(t, s, c, "1 9")
 		if strings.HasPrefix(name, "legacy") {
-			stripJournals(t, l)
+			stripJournals(t, s)
 		}
-		for i, s := range steps {
-			decide := l.Settle
-			if s.decision == "release" {
-				decide = l.Release
+		for i, step := range steps {
+			decide := s.Settle
+			if step.decision == "release" {
+				decide = s.Release
 			}
-			if _, err := decide(t.Context(), api.OnceDecision{Key: listLost(t, l, 1)[0].Key}); err != nil {
+			if _, err := decide(t.Context(), api.OnceDecision{Key: listLost(t, s, 1)[0].Key}); err != nil {
 				t.Fatal(name, err)
 			}
-			if sent := writeAll(t, l, resendOf(c), s.writes); sent != s.sent {
-				t.Fatalf("%s, step %d: sent %q, want %q", name, i, sent, s.sent)
+			if sent := writeAll(t, s, resendOf(c), step.writes); sent != step.sent {
+				t.Fatalf("%s, step %d: sent %q, want %q", name, i, sent, step.sent)
 			}
 		}
-		if left, _ := l.knownWrites(t.Context(), pageSize); len(left) > 0 {
+		if left, _ := s.knownWrites(t.Context(), pageSize); len(left) > 0 {
 			t.Fatalf("%s: %d records are left", name, len(left))
 		}
 	}
 }
 
 // stripJournals converts all writes to the format of release ab491c4.
-func stripJournals(t *testing.T, l *Ledger) {
+func stripJournals(t *testing.T, s *Store) {
 	t.Helper()
-	all, _ := l.knownWrites(t.Context(), pageSize)
+	all, _ := s.knownWrites(t.Context(), pageSize)
 	for _, o := range all {
 		d := detailsOf(o)
-		l.decrypt(t.Context(), &d)
+		s.decrypt(t.Context(), &d)
 		o.Answer = (&details{At: d.At, Connection: d.Connection, Target: d.Target, confidential: confidential{Value: d.Value}, Messages: d.Messages}).encode()
-		if err := l.cfg.Store.ChangeOnces(t.Context(), []odb.OnceChange{{To: o}}); err != nil {
+		if err := s.cfg.ODB.ChangeOnces(t.Context(), []odb.OnceChange{{To: o}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -91,18 +91,18 @@ func TestUnlistedMessagesContinue(t *testing.T) {
 	for _, key := range []string{"k", "k2"} {
 		log.page.Items = append(log.page.Items, api.Message{ID: key, Code: "once.lost", Error: "the operation " + key + " started on node n"})
 	}
-	d := Decision{ledger: newLedger(openODB(t), t.TempDir()), key: "k"}
+	d := Decision{store: newStore(openODB(t), t.TempDir()), key: "k"}
 	if resent, err := d.Continue(t.Context(), log, "", content.Permission{}); len(resent) != 1 || err != nil {
 		t.Errorf("resent %d messages, want 1: %v", len(resent), err)
 	}
 }
 
 func TestSettlingUnrecordedWritesRequiresForce(t *testing.T) {
-	l := newLedger(openODB(t), t.TempDir())
-	l.hasDevices.Store(true)
-	l.put(t.Context(), odb.OnceChange{To: odb.Once{Key: "k", Holder: "n old", State: odb.OnceLost}}, true)
+	s := newStore(openODB(t), t.TempDir())
+	s.hasDevices.Store(true)
+	s.put(t.Context(), odb.OnceChange{To: odb.Once{Key: "k", Holder: "n old", State: odb.OnceLost}}, true)
 	for _, force := range []bool{false, true} {
-		if _, err := l.Settle(t.Context(), api.OnceDecision{Key: "k", Result: []byte("1"), Force: force}); (err == nil) != force {
+		if _, err := s.Settle(t.Context(), api.OnceDecision{Key: "k", Result: []byte("1"), Force: force}); (err == nil) != force {
 			t.Errorf("force %t: %v", force, err)
 		}
 	}

@@ -7,40 +7,40 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
 // MaxLost is how many unknown outcomes are read, oldest first.
 const MaxLost = 10_000
 
-func (l *Ledger) lost(ctx context.Context) ([]odb.Once, error) {
-	return l.cfg.Store.ListOnces(ctx, odb.OnceQuery{Lost: true, Limit: MaxLost})
+func (s *Store) lost(ctx context.Context) ([]odb.Once, error) {
+	return s.cfg.ODB.ListOnces(ctx, odb.OnceQuery{Lost: true, Limit: MaxLost})
 }
 
 // List returns one page of records. q.Limit must be positive. It omits written values unless p grants them.
-func (l *Ledger) List(ctx context.Context, q outcomeswire.ListOnceInput, p content.Permission) (api.List[api.OnceRecord], error) {
+func (s *Store) List(ctx context.Context, q outcomeapi.ListOnceInput, p content.Permission) (api.List[api.OnceRecord], error) {
 	out := api.List[api.OnceRecord]{Items: []api.OnceRecord{}}
-	after, err := l.storedCursor(ctx, q.After)
+	after, err := s.storedCursor(ctx, q.After)
 	if err != nil {
 		return out, err
 	}
 	add := func(o odb.Once) bool {
 		hidden := o.State == odb.OnceDone && o.Left == 0 || !q.Lost && isGenerated(o.Key)
-		switch r := l.describe(o); {
+		switch r := s.describe(o); {
 		case hidden, r.Version == "", o.Key <= after, q.Service != "" && r.Service != q.Service:
 		case len(out.Items) < int(q.Limit):
-			out.Items = append(out.Items, l.show(ctx, o, p))
+			out.Items = append(out.Items, s.show(ctx, o, p))
 		default:
 			out.Next = out.Items[q.Limit-1].Key
 		}
 		return out.Next == ""
 	}
 	if !q.Lost {
-		err = l.scan(ctx, "", after, add)
+		err = s.scan(ctx, "", after, add)
 		return out, err
 	}
-	all, err := l.lost(ctx)
+	all, err := s.lost(ctx)
 	slices.SortFunc(all, func(a, b odb.Once) int { return strings.Compare(a.Key, b.Key) })
 	for _, o := range all {
 		_, replaced := slices.BinarySearchFunc(all, detailsOf(o).Write, func(o odb.Once, key string) int { return strings.Compare(o.Key, key) })
@@ -52,12 +52,12 @@ func (l *Ledger) List(ctx context.Context, q outcomeswire.ListOnceInput, p conte
 }
 
 // unknownOf returns the unknown outcomes of a message.
-func (l *Ledger) unknownOf(ctx context.Context, m api.Message) ([]odb.Once, error) {
-	all, err := l.lost(ctx)
+func (s *Store) unknownOf(ctx context.Context, m api.Message) ([]odb.Once, error) {
+	all, err := s.lost(ctx)
 	return slices.DeleteFunc(all, func(o odb.Once) bool {
 		refs := detailsOf(o).Messages
 		if len(refs) == 0 { // no message has failed on it
-			r := l.describe(o)
+			r := s.describe(o)
 			refs = []messageRef{{CID: r.CID, Service: r.Service}}
 		}
 		return !namesMessage(refs, m)

@@ -10,8 +10,8 @@ import (
 )
 
 // mask hides the secrets in r. A masked key ends with the version, so that it still names one record.
-func (l *Ledger) mask(r *api.OnceRecord) {
-	mask := l.cfg.Secrets.Mask
+func (s *Store) mask(r *api.OnceRecord) {
+	mask := s.cfg.Secrets.Mask
 	if key := mask(r.Key); key != r.Key {
 		r.Key = key + "@" + strings.TrimPrefix(r.Version, decidedMark)
 	}
@@ -19,11 +19,11 @@ func (l *Ledger) mask(r *api.OnceRecord) {
 }
 
 // storedKey returns the key of the record that is listed as listed, or else listed itself.
-func (l *Ledger) storedKey(ctx context.Context, listed string) (key string, err error) {
+func (s *Store) storedKey(ctx context.Context, listed string) (key string, err error) {
 	key = listed
 	if prefix, _, masked := strings.Cut(listed, redact.Hidden); masked {
-		err = l.scan(ctx, prefix, "", func(o odb.Once) bool {
-			if l.describe(o).Key == listed {
+		err = s.scan(ctx, prefix, "", func(o odb.Once) bool {
+			if s.describe(o).Key == listed {
 				key = o.Key
 			}
 			return key == listed
@@ -34,8 +34,8 @@ func (l *Ledger) storedKey(ctx context.Context, listed string) (key string, err 
 
 // storedCursor returns the key after which a page starts. If a masked record has changed since it was
 // listed, the page repeats records instead of skipping any.
-func (l *Ledger) storedCursor(ctx context.Context, after string) (string, error) {
-	key, err := l.storedKey(ctx, after)
+func (s *Store) storedCursor(ctx context.Context, after string) (string, error) {
+	key, err := s.storedKey(ctx, after)
 	if prefix, rest, _ := strings.Cut(key, redact.Hidden); strings.Contains(rest, "@") {
 		key = prefix
 	}

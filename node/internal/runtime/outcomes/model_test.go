@@ -83,8 +83,8 @@ func (p *program) happened() bool {
 
 func TestDoneMeansExactlyTheIntendedWrites(t *testing.T) {
 	testkit.NoRerun(t)
-	l := newLedger(openODB(t), t.TempDir())
-	l.hasDevices.Store(true)
+	s := newStore(openODB(t), t.TempDir())
+	s.hasDevices.Store(true)
 	for seed := range 100 {
 		r, c := rand.New(rand.NewPCG(uint64(seed), 0)), delivery()
 		p := &program{random: r, interval: r.IntN(3), finally: r.IntN(3) == 0, once: r.IntN(3) == 0, sensor: r.IntN(3) == 0, losses: 2}
@@ -97,10 +97,10 @@ func TestDoneMeansExactlyTheIntendedWrites(t *testing.T) {
 		if p.finally {
 			p.values[last] = 9
 		}
-		for n, call := 0, c; !p.run(t, l.Track(call).(*Tracker)); n, call = n+1, resendOf(c) {
-			record, decide := listLost(t, l, 1)[0], l.Release
+		for n, call := 0, c; !p.run(t, s.Track(call).(*Tracker)); n, call = n+1, resendOf(c) {
+			record, decide := listLost(t, s, 1)[0], s.Release
 			if p.happened() {
-				decide = l.Settle
+				decide = s.Settle
 			}
 			if _, err := decide(t.Context(), api.OnceDecision{Key: record.Key, Version: record.Version}); err != nil || n > 40 {
 				t.Fatalf("seed %d, decision %d: %+v: %v", seed, n, p, err)

@@ -15,7 +15,7 @@ import (
 // Observe notes the result of an operation on stored state or a connection. An attempt that has seen the
 // same results as an earlier one is at the same place in its service.
 func (t *Tracker) Observe(op string, args []byte, result any) {
-	if t == nil || !t.ledger.hasDevices.Load() {
+	if t == nil || !t.store.hasDevices.Load() {
 		return
 	}
 	if op == "modbus.write" || op == "opcua.write" || op == "sql.begin" {
@@ -67,7 +67,7 @@ func (t *Tracker) markStable(ctx context.Context) {
 		for _, w := range j.writes {
 			if !w.earlier && w.details.Held != "" && !j.progressed {
 				w.details.Stable = true
-				t.ledger.put(ctx, w.change(odb.OnceLost), false)
+				t.store.put(ctx, w.change(odb.OnceLost), false)
 			}
 		}
 	}

@@ -58,7 +58,7 @@ func (t *Tracker) Completed(ctx context.Context, key string) {
 			for _, w := range j.writes {
 				w.details.Once, w.details.Journal = "", closedJournal
 				if w.State == odb.OnceDone {
-					t.ledger.put(ctx, w.change(""), false)
+					t.store.put(ctx, w.change(""), false)
 				}
 			}
 		}
@@ -75,19 +75,19 @@ type progress struct {
 }
 
 // resumeOnce adds to a decision about a write the release of its operation, if that repeats nothing.
-func (l *Ledger) resumeOnce(ctx context.Context, out *Decision, key string) ([]odb.OnceChange, error) {
+func (s *Store) resumeOnce(ctx context.Context, out *Decision, key string) ([]odb.OnceChange, error) {
 	if key == "" {
 		return nil, nil
 	}
-	o, err := l.get(ctx, key)
+	o, err := s.get(ctx, key)
 	d, to := detailsOf(o), o
 	switch {
 	case err != nil, o.State == "", o.State == odb.OnceDone:
 		return nil, err
 	case d.Write == out.key:
-		out.waiting, out.inOnce, to = slices.Concat(out.waiting, d.Messages), true, l.decided(o)
+		out.waiting, out.inOnce, to = slices.Concat(out.waiting, d.Messages), true, s.decided(o)
 	default:
-		key := l.describe(o).Key
+		key := s.describe(o).Key
 		out.waiting = nil
 		out.note = notice(base.NewCause(base.CausePartOfOnce, "key", key), "the write is part of %s, which may have had other effects; decide that operation too", key)
 		d.Partial = true
@@ -97,9 +97,9 @@ func (l *Ledger) resumeOnce(ctx context.Context, out *Decision, key string) ([]o
 }
 
 // writesOf returns the deletions of an operation's writes. The error is Conflict if one needs a decision.
-func (l *Ledger) writesOf(ctx context.Context, op, key string) (deletions []odb.OnceChange, err error) {
+func (s *Store) writesOf(ctx context.Context, op, key string) (deletions []odb.OnceChange, err error) {
 	unknown := ""
-	err = l.scan(ctx, writePrefix, "", func(o odb.Once) bool {
+	err = s.scan(ctx, writePrefix, "", func(o odb.Once) bool {
 		if detailsOf(o).Once == key {
 			deletions = append(deletions, deletion(o))
 			if o.State != odb.OnceDone {
@@ -115,10 +115,10 @@ func (l *Ledger) writesOf(ctx context.Context, op, key string) (deletions []odb.
 }
 
 // abandonWrites returns the changes with which settling o ends its device writes.
-func (l *Ledger) abandonWrites(ctx context.Context, in api.OnceDecision, o odb.Once) ([]odb.OnceChange, error) {
-	deletions, err := l.writesOf(ctx, "settle", o.Key)
+func (s *Store) abandonWrites(ctx context.Context, in api.OnceDecision, o odb.Once) ([]odb.OnceChange, error) {
+	deletions, err := s.writesOf(ctx, "settle", o.Key)
 	d, to := detailsOf(o), o
-	if warning := l.describe(o).Warning; err == nil && !in.Force && warning != "" {
+	if warning := s.describe(o).Warning; err == nil && !in.Force && warning != "" {
 		return nil, odb.Errorf(odb.Conflict, "settle", o.Key, "%s, and requires --force", warning)
 	}
 	if err != nil || in.Force || len(deletions) == 0 {
@@ -126,23 +126,23 @@ func (l *Ledger) abandonWrites(ctx context.Context, in api.OnceDecision, o odb.O
 	}
 	d.Partial = true // a crashed node has not stored that
 	to.Answer = d.encode()
-	if err := l.change(ctx, odb.OnceChange{From: &o, To: to}); err != nil {
+	if err := s.change(ctx, odb.OnceChange{From: &o, To: to}); err != nil {
 		return nil, err
 	}
 	return nil, odb.Errorf(odb.Conflict, "settle", o.Key, "%s, and requires --force", partialWarning)
 }
 
 // decideWrite stores a decision about a device write.
-func (l *Ledger) decideWrite(ctx context.Context, op string, in api.OnceDecision, o odb.Once, happened bool) (Decision, error) {
-	d, to := detailsOf(o), l.decided(o)
-	out := Decision{Record: l.describe(o), ledger: l, key: o.Key, waiting: d.Messages}
-	d.At, d.Send = l.cfg.Now(), !happened
+func (s *Store) decideWrite(ctx context.Context, op string, in api.OnceDecision, o odb.Once, happened bool) (Decision, error) {
+	d, to := detailsOf(o), s.decided(o)
+	out := Decision{Record: s.describe(o), store: s, key: o.Key, waiting: d.Messages}
+	d.At, d.Send = s.cfg.Now(), !happened
 	to.Left, to.Answer = Forever, d.encode()
 	unordered := d.Run == 0 && d.Held == "" // an earlier release has stored it
 	if unused := len(d.Messages) == 0 && d.Once == ""; unused || d.Send && (d.AtEnd || unordered) {
 		to.State = ""
 	}
-	changes, err := l.resumeOnce(ctx, &out, d.Once)
+	changes, err := s.resumeOnce(ctx, &out, d.Once)
 	if err != nil {
 		return Decision{}, err
 	}
@@ -151,5 +151,5 @@ func (l *Ledger) decideWrite(ctx context.Context, op string, in api.OnceDecision
 		released.Key, to.State = writePrefix+digest(to.Holder), ""
 		changes = append(changes, odb.OnceChange{To: released})
 	}
-	return out, l.commit(ctx, op, in, o, append(changes, odb.OnceChange{From: &o, To: to}))
+	return out, s.commit(ctx, op, in, o, append(changes, odb.OnceChange{From: &o, To: to}))
 }

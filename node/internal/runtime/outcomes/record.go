@@ -19,13 +19,13 @@ import (
 	"signalbox.internal/odb/textlimit"
 )
 
-// ReservedPrefix starts the keys that the ledger generates.
+// ReservedPrefix starts the keys that the store generates.
 const ReservedPrefix = "signalbox/"
 
 // DefaultKeep is how long the result of ctx.once is stored by default.
 const DefaultKeep = 7 * 24 * time.Hour
 
-// Forever is the expiry of a record that only a call, a decision or [Ledger.Prune] deletes.
+// Forever is the expiry of a record that only a call, a decision or [Store.Prune] deletes.
 const Forever = 100 * 365 * 24 * time.Hour
 
 const (
@@ -109,7 +109,7 @@ type details struct {
 	Once     string   `json:"once,omitempty"` // the key of the incomplete operation that it is part of
 	Batch    []string `json:"batch,omitempty"`
 	Position int      `json:"position,omitempty"`  // in the last attempt that reached it
-	Device   string   `json:"device,omitempty"`    // see [Ledger.deviceID]
+	Device   string   `json:"device,omitempty"`    // see [Store.deviceID]
 	Address  string   `json:"address,omitempty"`   // a digest of the whole target
 	Code     string   `json:"code,omitempty"`      // a digest of the service's version
 	Channel  string   `json:"channel,omitempty"`   // the ID of the channel whose message settings apply
@@ -159,8 +159,8 @@ func (d *details) addMessage(m messageRef) {
 func retainedKey(key, identity string) string { return retainedPrefix + digest(key) + "/" + identity }
 
 // retain stores a message's own copy of a result.
-func (l *Ledger) retain(key string, result []byte, m messageRef) odb.OnceChange {
-	d := details{At: l.cfg.Now(), Messages: []messageRef{m}, storedResult: storedResult{Result: result}}
+func (s *Store) retain(key string, result []byte, m messageRef) odb.OnceChange {
+	d := details{At: s.cfg.Now(), Messages: []messageRef{m}, storedResult: storedResult{Result: result}}
 	return odb.OnceChange{To: odb.Once{Key: retainedKey(key, m.Identity), Holder: odb.NewID(), State: odb.OnceDone, Left: Forever, Answer: d.encode()}}
 }
 
@@ -189,9 +189,9 @@ func resultWarning(result []byte) (string, *base.Cause) {
 	return text, base.NewCause(base.CauseRetryableResult, "status", strconv.Itoa(r.Status))
 }
 
-// describe returns a record without business keys and written values; see [Ledger.show]. Version is empty
+// describe returns a record without business keys and written values; see [Store.show]. Version is empty
 // unless a call has created it, which excludes the records of single sign-on.
-func (l *Ledger) describe(o odb.Once) api.OnceRecord {
+func (s *Store) describe(o odb.Once) api.OnceRecord {
 	d, by := detailsOf(o), append(strings.SplitN(o.Holder, " ", 4), "", "", "")
 	d.extractWrites()
 	r := api.OnceRecord{
@@ -200,14 +200,14 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 	}
 	switch {
 	case isEffect(o.Key):
-		q := l.questionOf(&d)
+		q := s.questionOf(&d)
 		r.Kind, r.Warning, r.Cause = q.Kind, q.Warning.Text, q.Warning.Cause
 	case d.Shared:
 		r.Warning = "it ran together with another ctx.once, so only its own message skips its recorded device writes. Settling omits the remaining ones"
 		r.Cause = base.NewCause(base.CauseOnceShared)
 	case d.Partial:
 		r.Warning, r.Cause = partialWarning, base.NewCause(base.CauseOnceInterrupted)
-	case !isWrite(o.Key) && (l.isDevice(d.Connection) || r.Service == "" && l.hasDevices.Load()):
+	case !isWrite(o.Key) && (s.isDevice(d.Connection) || r.Service == "" && s.hasDevices.Load()):
 		r.Warning = "any device writes of its function were not recorded. Releasing repeats all of them; settling omits the remaining ones"
 		r.Cause = base.NewCause(base.CauseWritesUnrecorded)
 	}
@@ -218,9 +218,9 @@ func (l *Ledger) describe(o odb.Once) api.OnceRecord {
 		r.State = "running"
 	}
 	if o.State == odb.OnceDone {
-		r.Expires = l.cfg.Now().Add(o.Left)
+		r.Expires = s.cfg.Now().Add(o.Left)
 		r.Warning, r.Cause = "", nil
 	}
-	l.mask(&r)
+	s.mask(&r)
 	return r
 }

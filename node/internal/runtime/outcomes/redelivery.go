@@ -39,23 +39,23 @@ func anonymousRoute(m *service.Message) (route string, redelivered bool) {
 // identify sets the identity from which the keys of the call's writes are derived. A redelivery without
 // an ID uses that of an equal message whose write needed a decision.
 func (t *Tracker) identify(ctx context.Context) {
-	l := t.ledger
+	s := t.store
 	t.origin = t.message.Identity
 	route, redelivered := anonymousRoute(t.root.Message)
 	if route == "" {
 		return
 	}
-	t.content = digest(l.channelID(t.root.Message.Source), route, string(t.root.Input))
+	t.content = digest(s.channelID(t.root.Message.Source), route, string(t.root.Input))
 	if redelivered {
 		t.adoptOrigin(ctx)
 	}
-	l.active.Store(t.origin, true)
+	s.active.Store(t.origin, true)
 }
 
 func (t *Tracker) adoptOrigin(ctx context.Context) {
-	l := t.ledger
+	s := t.store
 	var equal []odb.Once
-	all, _ := l.knownWrites(ctx, math.MaxInt)
+	all, _ := s.knownWrites(ctx, math.MaxInt)
 	for _, o := range all {
 		switch d := detailsOf(o); {
 		case d.Origin == "":
@@ -68,10 +68,10 @@ func (t *Tracker) adoptOrigin(ctx context.Context) {
 	}
 	for _, o := range equal {
 		origin := detailsOf(o).Origin
-		if _, running := l.active.Load(origin); running || !l.wasInterrupted(ctx, o) {
+		if _, running := s.active.Load(origin); running || !s.wasInterrupted(ctx, o) {
 			continue
 		}
-		if _, taken := l.active.LoadOrStore(origin, true); !taken {
+		if _, taken := s.active.LoadOrStore(origin, true); !taken {
 			t.origin = origin
 			return
 		}
@@ -82,21 +82,21 @@ func (t *Tracker) adoptOrigin(ctx context.Context) {
 const confirmWait = 2 * time.Second
 
 // wasInterrupted reports whether the outcome of a write is unknown, or was until an operator settled it.
-func (l *Ledger) wasInterrupted(ctx context.Context, o odb.Once) bool {
-	if wait := confirmWait - l.cfg.Now().Sub(detailsOf(o).At); o.State == odb.OnceBegun && wait > 0 {
+func (s *Store) wasInterrupted(ctx context.Context, o odb.Once) bool {
+	if wait := confirmWait - s.cfg.Now().Sub(detailsOf(o).At); o.State == odb.OnceBegun && wait > 0 {
 		backoff.Sleep(ctx, min(wait, confirmWait))
-		o = l.lookUp(ctx, o.Key)
+		o = s.lookUp(ctx, o.Key)
 	}
-	return o.State == odb.OnceBegun || o.State == odb.OnceLost || strings.HasPrefix(l.describe(o).Version, decidedMark)
+	return o.State == odb.OnceBegun || o.State == odb.OnceLost || strings.HasPrefix(s.describe(o).Version, decidedMark)
 }
 
 // knownWrites returns the records of device writes by key, as far as this node can know them. It reads
 // at most limit from the ODB.
-func (l *Ledger) knownWrites(ctx context.Context, limit int) (all map[string]odb.Once, complete bool) {
-	all = l.outbox.writes()
-	if !l.bypassODB.Load() {
-		err := l.briefly(ctx, func(ctx context.Context) error { // the call continues without them
-			return l.scan(ctx, writePrefix, "", func(o odb.Once) bool {
+func (s *Store) knownWrites(ctx context.Context, limit int) (all map[string]odb.Once, complete bool) {
+	all = s.outbox.writes()
+	if !s.bypassODB.Load() {
+		err := s.briefly(ctx, func(ctx context.Context) error { // the call continues without them
+			return s.scan(ctx, writePrefix, "", func(o odb.Once) bool {
 				if _, local := all[o.Key]; !local {
 					all[o.Key] = o
 				}

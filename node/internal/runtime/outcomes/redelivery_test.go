@@ -31,8 +31,8 @@ func resendOf(c *service.Call) *service.Call {
 type device map[string]int
 
 // run writes to a, b and c, unless the node crashes while it writes to crashAt.
-func (d device) run(ctx context.Context, l *Ledger, c *service.Call, crashAt string) {
-	tracker := l.Track(c)
+func (d device) run(ctx context.Context, s *Store, c *service.Call, crashAt string) {
+	tracker := s.Track(c)
 	for _, target := range []string{"a", "b", "c"} {
 		end, err := tracker.RecordWrite(ctx, service.DeviceWrite{Target: target})
 		if err != nil {
@@ -66,21 +66,21 @@ func TestRedeliveryAfterACrashWaitsForADecision(t *testing.T) {
 			return brokerCall("7.f", "amqp", map[string]any{"redelivered": false, "headers": map[string]any{"x-stream-offset": 7}})
 		},
 	} {
-		l := newLedger(db, t.TempDir())
-		l.cfg.Now = func() time.Time { return time.Now().Add(confirmWait) }
-		for repeats, decide := range []func(context.Context, api.OnceDecision) (Decision, error){l.Settle, l.Release} {
+		s := newStore(db, t.TempDir())
+		s.cfg.Now = func() time.Time { return time.Now().Add(confirmWait) }
+		for repeats, decide := range []func(context.Context, api.OnceDecision) (Decision, error){s.Settle, s.Release} {
 			got, again := device{}, call(true)
-			got.run(ctx, newLedger(db, t.TempDir()), call(false), "b")
-			got.run(ctx, l, again, "")
-			got.run(ctx, l, resendOf(again), "")
+			got.run(ctx, newStore(db, t.TempDir()), call(false), "b")
+			got.run(ctx, s, again, "")
+			got.run(ctx, s, resendOf(again), "")
 			if want := (device{"a": 1, "b": 1}); !maps.Equal(got, want) {
 				t.Fatalf("%s: before a decision, got %v, want %v", name, got, want)
 			}
-			r := listLost(t, l, 1)[0]
+			r := listLost(t, s, 1)[0]
 			if _, err := decide(ctx, api.OnceDecision{Key: r.Key, Version: r.Version}); err != nil {
 				t.Fatal(err)
 			}
-			got.run(ctx, l, resendOf(again), "")
+			got.run(ctx, s, resendOf(again), "")
 			if want := (device{"a": 1, "b": 1 + repeats, "c": 1}); !maps.Equal(got, want) {
 				t.Errorf("%s: got %v, want %v", name, got, want)
 			}
@@ -92,10 +92,10 @@ func TestOnlyAnEqualRedeliveryWaits(t *testing.T) {
 	testkit.NoRerun(t)
 	down := openODB(t)
 	down.Close()
-	l, other, again := newLedger(down, testkit.DataDir(t)), mqttCall(true), mqttCall(true)
+	s, other, again := newStore(down, testkit.DataDir(t)), mqttCall(true), mqttCall(true)
 	other.Input = []byte("6")
 	for i, c := range []*service.Call{mqttCall(false), mqttCall(false), other, again} {
-		if sent, _ := attempt(t.Context(), l, c, service.WriteUnknown); sent != (c != again) {
+		if sent, _ := attempt(t.Context(), s, c, service.WriteUnknown); sent != (c != again) {
 			t.Errorf("message %d: sent %t", i, sent)
 		}
 	}
@@ -103,14 +103,14 @@ func TestOnlyAnEqualRedeliveryWaits(t *testing.T) {
 
 func TestCaughtUnknownWriteIsNotRepeated(t *testing.T) {
 	testkit.NoRerun(t)
-	l, c, ctx := newLedger(openODB(t), t.TempDir()), delivery(), t.Context()
-	tracker := l.Track(c)
+	s, c, ctx := newStore(openODB(t), t.TempDir()), delivery(), t.Context()
+	tracker := s.Track(c)
 	tracker.RecordWrite(ctx, service.DeviceWrite{Service: c.Service})
 	tracker.End(ctx, false)
-	if _, err := l.CheckResend(ctx, api.Message{CID: c.CID, Service: c.Service}, false); err == nil {
+	if _, err := s.CheckResend(ctx, api.Message{CID: c.CID, Service: c.Service}, false); err == nil {
 		t.Error("a resend is allowed")
 	}
-	if sent, _ := attempt(ctx, l, delivery(), service.WriteExecuted); sent {
+	if sent, _ := attempt(ctx, s, delivery(), service.WriteExecuted); sent {
 		t.Error("a redelivery repeated the write")
 	}
 }
@@ -121,12 +121,12 @@ func (fixedLog) Resend(_ context.Context, in api.Resend, _ string, _ content.Per
 
 func TestOneOfTwoFailedDeliveriesContinues(t *testing.T) {
 	testkit.NoRerun(t)
-	l, log, ctx := newLedger(openODB(t), t.TempDir()), fixedLog{}, t.Context()
+	s, log, ctx := newStore(openODB(t), t.TempDir()), fixedLog{}, t.Context()
 	for _, c := range []*service.Call{mqttCall(false), mqttCall(true)} {
-		attempt(ctx, l, c, service.WriteUnknown)
+		attempt(ctx, s, c, service.WriteUnknown)
 		log.page.Items = append(log.page.Items, api.Message{ID: c.CID, CID: c.CID, Service: c.Service, Source: c.Message.ID})
 	}
-	d, err := l.Settle(ctx, api.OnceDecision{Key: listLost(t, l, 1)[0].Key})
+	d, err := s.Settle(ctx, api.OnceDecision{Key: listLost(t, s, 1)[0].Key})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,8 +13,8 @@ import (
 const batchBytes = 1 << 20
 
 // eachConfidential visits the ODB's records that can have an encrypted part, until visit returns false.
-func (l *Ledger) eachConfidential(ctx context.Context, visit func(odb.Once) bool) error {
-	return l.scan(ctx, "", "", func(o odb.Once) bool {
+func (s *Store) eachConfidential(ctx context.Context, visit func(odb.Once) bool) error {
+	return s.scan(ctx, "", "", func(o odb.Once) bool {
 		expired := o.State == odb.OnceDone && o.Left <= 0
 		if expired || !mayBeConfidential(o) && !resultOf(o).isConfidential() {
 			return true
@@ -24,22 +24,22 @@ func (l *Ledger) eachConfidential(ctx context.Context, visit func(odb.Once) bool
 }
 
 // keyOf returns the ID of the key that has encrypted a record, if any, and whether this node can read it.
-func (l *Ledger) keyOf(ctx context.Context, o odb.Once) (key string, readable bool) {
+func (s *Store) keyOf(ctx context.Context, o odb.Once) (key string, readable bool) {
 	if r := resultOf(o); r.EncryptedResult != nil {
-		_, err := l.decryptResult(ctx, o)
+		_, err := s.decryptResult(ctx, o)
 		return security.EncryptedBy(r.EncryptedResult), err == nil
 	}
 	d := detailsOf(o)
 	key = security.EncryptedBy(d.Encrypted)
-	l.decrypt(ctx, &d)
+	s.decrypt(ctx, &d)
 	return key, d.Encrypted == nil
 }
 
 // KeyUsage counts the encrypted records by the ID of their key, and those that cannot be decrypted.
-func (l *Ledger) KeyUsage(ctx context.Context) (byKey map[string]int, unreadable int, err error) {
+func (s *Store) KeyUsage(ctx context.Context) (byKey map[string]int, unreadable int, err error) {
 	byKey = map[string]int{}
-	err = l.eachConfidential(ctx, func(o odb.Once) bool {
-		if key, readable := l.keyOf(ctx, o); !readable {
+	err = s.eachConfidential(ctx, func(o odb.Once) bool {
+		if key, readable := s.keyOf(ctx, o); !readable {
 			unreadable++
 		} else if key != "" {
 			byKey[key]++
@@ -51,18 +51,18 @@ func (l *Ledger) KeyUsage(ctx context.Context) (byKey map[string]int, unreadable
 
 // Reencrypt encrypts all records with the current key, including the unencrypted ones of earlier releases. It
 // returns how many it has changed, and how many it cannot decrypt.
-func (l *Ledger) Reencrypt(ctx context.Context) (changed, unreadable int, err error) {
+func (s *Store) Reencrypt(ctx context.Context) (changed, unreadable int, err error) {
 	var batch []odb.Once
 	var size int
 	commit := func() error {
-		n, err := l.reencryptPage(ctx, batch)
+		n, err := s.reencryptPage(ctx, batch)
 		changed += n
 		batch, size = nil, 0
 		return err
 	}
 	var failure error
-	err = l.eachConfidential(ctx, func(o odb.Once) bool {
-		if _, readable := l.keyOf(ctx, o); !readable {
+	err = s.eachConfidential(ctx, func(o odb.Once) bool {
+		if _, readable := s.keyOf(ctx, o); !readable {
 			unreadable++
 			return true
 		}
@@ -80,29 +80,29 @@ func (l *Ledger) Reencrypt(ctx context.Context) (changed, unreadable int, err er
 }
 
 // reencryptPage changes records in one transaction. If a call or an operator has changed one, it reads them again.
-func (l *Ledger) reencryptPage(ctx context.Context, page []odb.Once) (changed int, err error) {
+func (s *Store) reencryptPage(ctx context.Context, page []odb.Once) (changed int, err error) {
 	for {
-		changes, err := l.reencryptions(ctx, page)
+		changes, err := s.reencryptions(ctx, page)
 		if err != nil || len(changes) == 0 {
 			return 0, err
 		}
-		if err := l.change(ctx, changes...); odb.KindOf(err) != odb.Conflict {
+		if err := s.change(ctx, changes...); odb.KindOf(err) != odb.Conflict {
 			return len(changes), err
 		}
 		for i, o := range page {
 			if o.State == "" {
 				continue
 			}
-			if page[i], err = l.get(ctx, o.Key); err != nil {
+			if page[i], err = s.get(ctx, o.Key); err != nil {
 				return 0, err
 			}
 		}
 	}
 }
 
-func (l *Ledger) reencryptions(ctx context.Context, page []odb.Once) (changes []odb.OnceChange, err error) {
+func (s *Store) reencryptions(ctx context.Context, page []odb.Once) (changes []odb.OnceChange, err error) {
 	for _, o := range page {
-		to, err := l.Encrypted(ctx, o)
+		to, err := s.Encrypted(ctx, o)
 		if err != nil {
 			return nil, err
 		}

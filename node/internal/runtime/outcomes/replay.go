@@ -164,13 +164,13 @@ func (t *Tracker) advance(ctx context.Context, j *journal, w *write) {
 func (t *Tracker) omit(ctx context.Context, writes ...*write) {
 	for _, w := range writes {
 		w.details.Omitted = true
-		t.ledger.put(ctx, w.change(odb.OnceDone), false)
+		t.store.put(ctx, w.change(odb.OnceDone), false)
 	}
 }
 
 func (t *Tracker) drop(ctx context.Context, j *journal, writes ...*write) {
 	for _, w := range writes {
-		t.ledger.put(ctx, w.change(""), false)
+		t.store.put(ctx, w.change(""), false)
 		for _, same := range slices.Concat(t.allWrites(), j.others, t.journal.others) {
 			if same.Key == w.Key {
 				same.State = ""
@@ -183,7 +183,7 @@ func (t *Tracker) skip(ctx context.Context, w *write, now *details) {
 	d := &w.details
 	w.matched, d.Run, d.Position, d.State = true, now.Run, now.Position, now.State
 	d.addMessage(t.message) // a redelivery can have new IDs
-	t.ledger.put(ctx, w.change(odb.OnceDone), false)
+	t.store.put(ctx, w.change(odb.OnceDone), false)
 }
 
 // holdBack lists a write that may be one of the open records, for an operator to decide.
@@ -211,14 +211,14 @@ func (t *Tracker) holdBack(ctx context.Context, j *journal, w *write, open []*wr
 func (t *Tracker) ask(ctx context.Context, j *journal, w *write, what string) error {
 	w.Key = writePrefix + digest(w.Holder)
 	j.writes = append(j.writes, w)
-	t.ledger.put(ctx, w.change(odb.OnceLost), true)
+	t.store.put(ctx, w.change(odb.OnceLost), true)
 	// With this wording, the invoker appends no advice of its own.
 	return t.block(j, w, "the resumed call "+what+"; an earlier attempt may have executed the write, so check the device, then settle or release the unknown outcome "+w.Key)
 }
 
 // checkComplete returns an error if a successful attempt has not reached every recorded or released write.
 func (t *Tracker) checkComplete(ctx context.Context, j *journal) error {
-	if j.position == 0 && t.resent && t.ledger.hasDevices.Load() {
+	if j.position == 0 && t.resent && t.store.hasDevices.Load() {
 		t.load(ctx, j, true)
 	}
 	if unknown := j.filter(func(e *write) bool { return e.earlier && e.unknown() }); len(unknown) > 0 {
@@ -229,9 +229,9 @@ func (t *Tracker) checkComplete(ctx context.Context, j *journal) error {
 	if len(open) == 0 || slices.ContainsFunc(j.writes, func(w *write) bool { return w.details.AtEnd }) {
 		return nil
 	}
-	w := &write{Once: odb.Once{Holder: Holder(t.ledger.cfg.Node, t.root)}, details: open[0].details}
+	w := &write{Once: odb.Once{Holder: Holder(t.store.cfg.Node, t.root)}, details: open[0].details}
 	d := &w.details
-	d.At, d.AtEnd, d.Send = t.ledger.cfg.Now(), true, false
+	d.At, d.AtEnd, d.Send = t.store.cfg.Now(), true, false
 	d.addMessage(t.message)
 	d.Held = "the resumed call ended, but may have omitted: " + listWrites(open) + ". Settle it if the device needs no more writes; release it to run the service again"
 	return t.ask(ctx, j, w, "may have omitted a write")

@@ -40,18 +40,18 @@ func (t *Tracker) reportResults(ctx context.Context) {
 }
 
 // HasResult reports whether ctx.once would return a stored result for a key instead of running its function.
-func (l *Ledger) HasResult(ctx context.Context, key string) (bool, error) {
-	o, err := l.read(ctx, key)
+func (s *Store) HasResult(ctx context.Context, key string) (bool, error) {
+	o, err := s.read(ctx, key)
 	return o.State == odb.OnceDone && o.Left > 0, err
 }
 
 // UnknownByCall returns the key of an unknown outcome for each correlation ID whose call has left or met one,
 // and for each WORKFLOW/ID whose step has failed on one.
-func (l *Ledger) UnknownByCall(ctx context.Context) (map[string]string, error) {
-	all, err := l.lost(ctx)
+func (s *Store) UnknownByCall(ctx context.Context) (map[string]string, error) {
+	all, err := s.lost(ctx)
 	keys := map[string]string{}
 	for _, o := range all {
-		keys[l.describe(o).CID] = o.Key
+		keys[s.describe(o).CID] = o.Key
 		for _, m := range detailsOf(o).Messages {
 			keys[m.CID], keys[m.Run] = o.Key, o.Key
 		}

@@ -50,14 +50,14 @@ func (r storedResult) isConfidential() bool {
 }
 
 // decryptResult returns the result in a record, or nil if it has none. The error is [ErrUnreadableResult].
-func (l *Ledger) decryptResult(ctx context.Context, o odb.Once) ([]byte, error) {
+func (s *Store) decryptResult(ctx context.Context, o odb.Once) ([]byte, error) {
 	r := resultOf(o)
 	if r.EncryptedResult == nil {
 		return r.Result, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, odbWait) // for fetching a missing key
 	defer cancel()
-	plain, err := l.cfg.Cipher.DecryptValue(ctx, r.EncryptedResult, resultPurpose(o.Key))
+	plain, err := s.cfg.Cipher.DecryptValue(ctx, r.EncryptedResult, resultPurpose(o.Key))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreadableResult, err)
 	}
@@ -65,8 +65,8 @@ func (l *Ledger) decryptResult(ctx context.Context, o odb.Once) ([]byte, error) 
 }
 
 // encryptResult returns o with an encrypted result.
-func (l *Ledger) encryptResult(o odb.Once, plain []byte) (odb.Once, error) {
-	encrypted, err := l.cfg.Cipher.EncryptValue(plain, resultPurpose(o.Key))
+func (s *Store) encryptResult(o odb.Once, plain []byte) (odb.Once, error) {
+	encrypted, err := s.cfg.Cipher.EncryptValue(plain, resultPurpose(o.Key))
 	if err != nil {
 		return o, fmt.Errorf("encrypt the result of %s: %w", o.Key, err)
 	}
@@ -82,24 +82,24 @@ func (l *Ledger) encryptResult(o odb.Once, plain []byte) (odb.Once, error) {
 }
 
 // resultKey returns the ID of the key that encrypts results, or "" while a member could not read them.
-func (l *Ledger) resultKey(ctx context.Context) (string, error) {
-	if admitted, err := admitOnce(ctx, &l.encryptsResults, l.cfg.AdmitResults); !admitted {
+func (s *Store) resultKey(ctx context.Context) (string, error) {
+	if admitted, err := admitOnce(ctx, &s.encryptsResults, s.cfg.AdmitResults); !admitted {
 		return "", err
 	}
-	return l.cfg.Cipher.CurrentKey(ctx)
+	return s.cfg.Cipher.CurrentKey(ctx)
 }
 
-// withCurrentResult is [Ledger.Encrypted] for a record with a result.
-func (l *Ledger) withCurrentResult(ctx context.Context, o odb.Once) (odb.Once, error) {
-	key, err := l.resultKey(ctx)
+// withCurrentResult is [Store.Encrypted] for a record with a result.
+func (s *Store) withCurrentResult(ctx context.Context, o odb.Once) (odb.Once, error) {
+	key, err := s.resultKey(ctx)
 	if key == "" || key == security.EncryptedBy(resultOf(o).EncryptedResult) {
 		return o, err
 	}
-	plain, err := l.decryptResult(ctx, o)
+	plain, err := s.decryptResult(ctx, o)
 	if err != nil {
 		return o, nil //nolint:nilerr // a node that has the key can still read it
 	}
-	return l.encryptResult(o, plain)
+	return s.encryptResult(o, plain)
 }
 
 // CheckResultKey returns an error if this node could not encrypt a result now. Call it before the function runs.
@@ -107,7 +107,7 @@ func (t *Tracker) CheckResultKey(ctx context.Context) error {
 	if t == nil {
 		return nil
 	}
-	_, err := t.ledger.resultKey(ctx)
+	_, err := t.store.resultKey(ctx)
 	return err
 }
 
@@ -116,10 +116,10 @@ func (t *Tracker) Completion(ctx context.Context, o odb.Once) (odb.Once, error) 
 	if t == nil || !(storedResult{Result: o.Answer}).isConfidential() {
 		return o, nil
 	}
-	if key, err := t.ledger.resultKey(ctx); key == "" {
+	if key, err := t.store.resultKey(ctx); key == "" {
 		return o, err
 	}
-	return t.ledger.encryptResult(o, o.Answer)
+	return t.store.encryptResult(o, o.Answer)
 }
 
 // Result returns the result of a completed key, or nil if it could not be stored. The error is [ErrUnreadableResult].
@@ -127,5 +127,5 @@ func (t *Tracker) Result(ctx context.Context, o odb.Once) ([]byte, error) {
 	if t == nil {
 		return o.Answer, nil
 	}
-	return t.ledger.decryptResult(ctx, o)
+	return t.store.decryptResult(ctx, o)
 }

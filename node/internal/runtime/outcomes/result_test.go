@@ -17,9 +17,9 @@ import (
 const pinResult = `"` + pin + `"`
 
 // completeOnce stores a result as ctx.once does, in a call that then fails and so retains a copy.
-func completeOnce(t *testing.T, l *Ledger, db *sqldb.DB, key, result string) {
+func completeOnce(t *testing.T, s *Store, db *sqldb.DB, key, result string) {
 	t.Helper()
-	ctx, tracker := t.Context(), l.Track(delivery()).(*Tracker)
+	ctx, tracker := t.Context(), s.Track(delivery()).(*Tracker)
 	o, err := db.BeginOnce(ctx, key, Holder("n", delivery()), time.Minute, false)
 	mustSucceed(t, err)
 	o.Answer = []byte(result)
@@ -31,10 +31,10 @@ func completeOnce(t *testing.T, l *Ledger, db *sqldb.DB, key, result string) {
 }
 
 // wantResult checks what another call gets for a key, and what a redelivery gets.
-func wantResult(t *testing.T, l *Ledger, key, want string) {
+func wantResult(t *testing.T, s *Store, key, want string) {
 	t.Helper()
-	ctx, tracker := t.Context(), l.Track(delivery()).(*Tracker)
-	o, err := l.get(ctx, key)
+	ctx, tracker := t.Context(), s.Track(delivery()).(*Tracker)
+	o, err := s.get(ctx, key)
 	mustSucceed(t, err)
 	if got, err := tracker.Result(ctx, o); string(got) != want {
 		t.Errorf("the result of %s is %.50s, want %.50s: %v", key, got, want, err)
@@ -44,45 +44,45 @@ func wantResult(t *testing.T, l *Ledger, key, want string) {
 	}
 }
 
-func hasPlainResult(t *testing.T, l *Ledger) bool {
+func hasPlainResult(t *testing.T, s *Store) bool {
 	t.Helper()
-	text := storedText(t, l)
+	text := storedText(t, s)
 	return strings.Contains(text, pin) || strings.Contains(text, base64.StdEncoding.EncodeToString([]byte(pinResult)))
 }
 
 func TestResultsAreEncrypted(t *testing.T) {
 	db := openODB(t)
-	l := newLedger(db, t.TempDir())
+	s := newStore(db, t.TempDir())
 	for key, result := range map[string]string{
 		"pin":      pinResult,
 		"null":     "null",
 		"envelope": `{"$encrypted_result":"AAAA"}`,
 		"largest":  `"` + strings.Repeat("x", odb.MaxOnceAnswer-2) + `"`,
 	} {
-		completeOnce(t, l, db, key, result)
-		wantResult(t, l, key, result)
+		completeOnce(t, s, db, key, result)
+		wantResult(t, s, key, result)
 	}
-	_, err := l.Settle(t.Context(), api.OnceDecision{Key: "null", Result: []byte(pinResult), Force: true})
+	_, err := s.Settle(t.Context(), api.OnceDecision{Key: "null", Result: []byte(pinResult), Force: true})
 	mustSucceed(t, err)
-	wantResult(t, l, "null", pinResult)
-	if hasPlainResult(t, l) {
+	wantResult(t, s, "null", pinResult)
+	if hasPlainResult(t, s) {
 		t.Error("a result is stored in plaintext")
 	}
 }
 
 func TestResultsFollowTheKeys(t *testing.T) {
 	db, ctx := openODB(t), t.Context()
-	l := newLedger(db, t.TempDir())
-	ring, store := useNewRing(t, l, db)
-	l.cfg.AdmitResults = olderMember
+	s := newStore(db, t.TempDir())
+	ring, store := useNewRing(t, s, db)
+	s.cfg.AdmitResults = olderMember
 	const keys = pageSize + 1
 	for i := range keys {
-		completeOnce(t, l, db, fmt.Sprint("k", i), pinResult)
+		completeOnce(t, s, db, fmt.Sprint("k", i), pinResult)
 	}
-	if o, err := l.get(ctx, "k0"); string(o.Answer) != pinResult {
+	if o, err := s.get(ctx, "k0"); string(o.Answer) != pinResult {
 		t.Fatalf("an older member would return %s: %v", o.Answer, err)
 	}
-	l.cfg.AdmitResults = func(context.Context) error { return nil }
+	s.cfg.AdmitResults = func(context.Context) error { return nil }
 	for range 2 { // the first rotation encrypts them
 		old := ring.Primary()
 		_, err := ring.Rotate()
@@ -94,27 +94,27 @@ func TestResultsFollowTheKeys(t *testing.T) {
 			t.Errorf("the keys are used by %v: %v", byKey, err)
 		}
 		mustSucceed(t, ring.Forget(old))
-		if hasPlainResult(t, l) {
+		if hasPlainResult(t, s) {
 			t.Error("a result is stored in plaintext")
 		}
 		for i := range keys {
-			wantResult(t, l, fmt.Sprint("k", i), pinResult)
+			wantResult(t, s, fmt.Sprint("k", i), pinResult)
 		}
 	}
 }
 
 func TestResultWithoutItsKeyIsRetained(t *testing.T) {
 	db, ctx := openODB(t), t.Context()
-	writer, l := newLedger(db, t.TempDir()), newLedger(db, t.TempDir())
+	writer, s := newStore(db, t.TempDir()), newStore(db, t.TempDir())
 	useNewRing(t, writer, db)
 	completeOnce(t, writer, db, "k", pinResult)
-	if _, _, err := l.Track(delivery()).(*Tracker).Retained(ctx, "k"); !errors.Is(err, ErrUnreadableResult) {
+	if _, _, err := s.Track(delivery()).(*Tracker).Retained(ctx, "k"); !errors.Is(err, ErrUnreadableResult) {
 		t.Errorf("got %v, want %v", err, ErrUnreadableResult)
 	}
-	if changed, unreadable, err := l.Reencrypt(ctx); changed != 0 || unreadable != 2 || err != nil {
+	if changed, unreadable, err := s.Reencrypt(ctx); changed != 0 || unreadable != 2 || err != nil {
 		t.Errorf("changed %d records and found %d unreadable ones: %v", changed, unreadable, err)
 	}
-	if _, err := l.Release(ctx, api.OnceDecision{Key: "k"}); odb.KindOf(err) != odb.Conflict {
+	if _, err := s.Release(ctx, api.OnceDecision{Key: "k"}); odb.KindOf(err) != odb.Conflict {
 		t.Errorf("releasing it without force returned %v", err)
 	}
 	wantResult(t, writer, "k", pinResult)

@@ -41,16 +41,16 @@ func (s idSet) addRecord(o odb.Once) {
 
 // idsChange returns the change that adds IDs and their message to the record with a key. o is its current
 // state, and can be empty.
-func (l *Ledger) idsChange(ctx context.Context, key string, o odb.Once, ids idSet, m messageRef) odb.OnceChange {
+func (s *Store) idsChange(ctx context.Context, key string, o odb.Once, ids idSet, m messageRef) odb.OnceChange {
 	all := maps.Clone(ids)
 	all.addRecord(o)
 	sums := slices.Sorted(maps.Keys(all))
 	if len(sums) > maxIDs {
-		l.cfg.Log.WarnContext(ctx, "a failed message has too many runs and signals to retain their IDs; resend it before retention deletes its runs", "cid", m.CID, "limit", maxIDs)
+		s.cfg.Log.WarnContext(ctx, "a failed message has too many runs and signals to retain their IDs; resend it before retention deletes its runs", "cid", m.CID, "limit", maxIDs)
 		sums = sums[:maxIDs]
 	}
 	d := detailsOf(o)
-	d.At, d.Result = l.cfg.Now(), []byte(strings.Join(sums, ""))
+	d.At, d.Result = s.cfg.Now(), []byte(strings.Join(sums, ""))
 	d.Messages = append(slices.DeleteFunc(d.Messages, func(other messageRef) bool { return other == m }), m)
 	d.Messages = d.Messages[max(0, len(d.Messages)-maxListed):] // the latest attempt is the unresolved one
 	to := odb.Once{Key: key, Holder: odb.NewID(), State: odb.OnceDone, Left: Forever, Answer: d.encode()}
@@ -76,14 +76,14 @@ func (t *Tracker) RetainsID(ctx context.Context, id string) (bool, error) {
 }
 
 func (t *Tracker) loadIDs(ctx context.Context) error {
-	own, err := t.ledger.read(ctx, retainedKey(idsKey, t.message.Identity))
+	own, err := t.store.read(ctx, retainedKey(idsKey, t.message.Identity))
 	if err != nil {
 		return err
 	}
 	ids := idSet{}
 	ids.addRecord(own)
 	if t.resent {
-		shared, err := t.ledger.read(ctx, sharedIDsKey(t.message.CID))
+		shared, err := t.store.read(ctx, sharedIDsKey(t.message.CID))
 		if err != nil {
 			return err
 		}
@@ -97,16 +97,16 @@ func (t *Tracker) loadIDs(ctx context.Context) error {
 // endIDs stores the IDs that a failed call has used, and deletes those of a message that has succeeded.
 func (t *Tracker) endIDs(ctx context.Context, failed bool) {
 	const attempts = 5 // the batches of a file can fail at the same time
-	l, key := t.ledger, retainedKey(idsKey, t.message.Identity)
+	s, key := t.store, retainedKey(idsKey, t.message.Identity)
 	switch {
 	case failed && len(t.usedIDs) > 0:
 		for range attempts {
-			if l.put(ctx, l.idsChange(ctx, key, l.lookUp(ctx, key), t.usedIDs, t.message), false) {
+			if s.put(ctx, s.idsChange(ctx, key, s.lookUp(ctx, key), t.usedIDs, t.message), false) {
 				return
 			}
 		}
 	case !failed && t.idsRecord.State != "" && t.usedAllIDs():
-		l.put(ctx, deletion(t.idsRecord), false)
+		s.put(ctx, deletion(t.idsRecord), false)
 	}
 }
 
@@ -121,21 +121,21 @@ func (t *Tracker) usedAllIDs() bool {
 	return true
 }
 
-// sharedIDsKey returns the key of the record that [Ledger.RetainIDs] writes.
+// sharedIDsKey returns the key of the record that [Store.RetainIDs] writes.
 func sharedIDsKey(cid string) string { return retainedKey(idsKey, digest("correlation", cid)) }
 
 // RetainIDs makes the unresolved messages with a correlation ID retain IDs that no call has recorded, as after a
 // crash or under an earlier release.
-func (l *Ledger) RetainIDs(ctx context.Context, cid string, ids []string) error {
+func (s *Store) RetainIDs(ctx context.Context, cid string, ids []string) error {
 	key, set := sharedIDsKey(cid), idSet{}
 	for _, id := range ids {
 		set.add(id)
 	}
-	o, err := l.get(ctx, key)
+	o, err := s.get(ctx, key)
 	if err != nil {
 		return err
 	}
-	return l.change(ctx, l.idsChange(ctx, key, o, set, messageRef{CID: cid}))
+	return s.change(ctx, s.idsChange(ctx, key, o, set, messageRef{CID: cid}))
 }
 
 // UnresolvedOrigins maps each ID by which an unresolved message is known to the correlation IDs of those messages.

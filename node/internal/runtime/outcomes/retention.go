@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -25,9 +25,9 @@ type Failures interface {
 
 // failedFiles returns a function that reports whether a message may be a failed file. The message's identity
 // reveals its channel.
-func (l *Ledger) failedFiles(ctx context.Context, log Failures) func(messageRef) bool {
+func (s *Store) failedFiles(ctx context.Context, log Failures) func(messageRef) bool {
 	var channels []string
-	if snap := l.snapshot.Load(); snap != nil {
+	if snap := s.snapshot.Load(); snap != nil {
 		for _, ch := range odb.Each[*odb.ChannelSpec](snap) {
 			if ch.S.Transport == "file" {
 				channels = append(channels, ch.ID)
@@ -43,32 +43,32 @@ func (l *Ledger) failedFiles(ctx context.Context, log Failures) func(messageRef)
 
 // Prune deletes the results and confirmed writes that no unresolved message or open run needs. It spares those of the
 // last week, whose messages may still be queued, and deletes nothing while a node does not respond.
-func (l *Ledger) Prune(ctx context.Context, log Failures, isOpen func(ctx context.Context, run string) bool) error {
-	if l.admit(ctx) != nil {
+func (s *Store) Prune(ctx context.Context, log Failures, isOpen func(ctx context.Context, run string) bool) error {
+	if s.admit(ctx) != nil {
 		return nil //nolint:nilerr // nothing is retained in the ODB before the upgrade has finished
 	}
-	if since, err := record.ResultsRetainedSince.Read(ctx, l.cfg.Store); err == nil && since.Value == "" {
-		if err := record.ResultsRetainedSince.Write(ctx, l.cfg.Store, l.cfg.Now().Format(time.RFC3339)); err != nil {
+	if since, err := smallstate.ResultsRetainedSince.Read(ctx, s.cfg.ODB); err == nil && since.Value == "" {
+		if err := smallstate.ResultsRetainedSince.Write(ctx, s.cfg.ODB, s.cfg.Now().Format(time.RFC3339)); err != nil {
 			return err
 		}
 	}
 	var unresolved map[string]bool // by correlation ID
 	var failure error
-	isFailedFile := l.failedFiles(ctx, log)
+	isFailedFile := s.failedFiles(ctx, log)
 	isNeeded := func(m messageRef) bool { return unresolved[m.CID] || isFailedFile(m) }
-	err := l.scan(ctx, ReservedPrefix, "", func(o odb.Once) bool {
+	err := s.scan(ctx, ReservedPrefix, "", func(o odb.Once) bool {
 		d := detailsOf(o)
-		if o.State != odb.OnceDone || d.At.IsZero() || l.cfg.Now().Sub(d.At) < DefaultKeep {
+		if o.State != odb.OnceDone || d.At.IsZero() || s.cfg.Now().Sub(d.At) < DefaultKeep {
 			return true
 		}
-		if l.awaitsOnce(ctx, d.Once) || slices.ContainsFunc(d.Messages, func(m messageRef) bool { return m.Run != "" && isOpen(ctx, m.Run) }) {
+		if s.awaitsOnce(ctx, d.Once) || slices.ContainsFunc(d.Messages, func(m messageRef) bool { return m.Run != "" && isOpen(ctx, m.Run) }) {
 			return true
 		}
 		if unresolved == nil {
 			unresolved, failure = unresolvedCIDs(ctx, log)
 		}
 		if failure == nil && !slices.ContainsFunc(d.Messages, isNeeded) {
-			failure = l.change(ctx, deletion(o))
+			failure = s.change(ctx, deletion(o))
 		}
 		return failure == nil
 	})
@@ -79,11 +79,11 @@ func (l *Ledger) Prune(ctx context.Context, log Failures, isOpen func(ctx contex
 }
 
 // awaitsOnce reports whether a key of ctx.once may still need a decision.
-func (l *Ledger) awaitsOnce(ctx context.Context, key string) bool {
+func (s *Store) awaitsOnce(ctx context.Context, key string) bool {
 	if key == "" {
 		return false
 	}
-	o, err := l.get(ctx, key)
+	o, err := s.get(ctx, key)
 	return err != nil || o.State == odb.OnceLost
 }
 
@@ -98,10 +98,10 @@ func unresolvedCIDs(ctx context.Context, log Messages) (map[string]bool, error) 
 
 // CheckResend returns an error if m waits for a decision about a device write, or in bulk about an effect. Otherwise,
 // the warning says what a resend may do a second time. bulk means that a filter has selected m.
-func (l *Ledger) CheckResend(ctx context.Context, m api.Message, bulk bool) (warning string, err error) {
+func (s *Store) CheckResend(ctx context.Context, m api.Message, bulk bool) (warning string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, odbWait)
 	defer cancel()
-	unknown, err := l.unknownOf(ctx, m)
+	unknown, err := s.unknownOf(ctx, m)
 	write, effect := firstOf(unknown, isWrite), firstOf(unknown, isEffect)
 	switch {
 	case write.Key != "":
@@ -110,43 +110,43 @@ func (l *Ledger) CheckResend(ctx context.Context, m api.Message, bulk bool) (war
 		return "", fmt.Errorf("cannot check whether it has a write with an unknown outcome; try again when the ODB is available: %w", err)
 	case bulk && effect.Key != "": // after an error, the call itself holds the effect back
 		d := detailsOf(effect)
-		doubt := cmp.Or(l.questionOf(&d).Doubt, "its write may have taken effect; check the remote system")
+		doubt := cmp.Or(s.questionOf(&d).Doubt, "its write may have taken effect; check the remote system")
 		return "", fmt.Errorf("%s, then settle or release the unknown outcome %s", doubt, effect.Key)
 	}
-	if l.failedOnWrite(ctx, m, effect.Key != "") && !l.hasWrites(ctx, m) {
+	if s.failedOnWrite(ctx, m, effect.Key != "") && !s.hasWrites(ctx, m) {
 		if bulk {
 			return "", errors.New(unrecordedWarning + "; check the device, then resend it by its ID")
 		}
 		return unrecordedWarning, nil
 	}
-	return l.expiryWarning(ctx, m), nil
+	return s.expiryWarning(ctx, m), nil
 }
 
 const unrecordedWarning = "it failed after an unconfirmed device write that has no record, so a resend sends its writes again, but none of those inside a completed or settled ctx.once"
 
 // failedOnWrite reports whether a message, of any release, failed after an unconfirmed device write. The error of an
 // effect has the same status and code, but its record names the message until that is resolved.
-func (l *Ledger) failedOnWrite(ctx context.Context, m api.Message, awaitsEffect bool) bool {
+func (s *Store) failedOnWrite(ctx context.Context, m api.Message, awaitsEffect bool) bool {
 	if strings.Contains(m.Error, "may have executed the write") {
 		return true
 	}
 	isUnconfirmed := m.Status == http.StatusFailedDependency && m.Code == service.CodeOutgoing
-	return isUnconfirmed && !awaitsEffect && !m.Resolved && !l.hasEffect(ctx, m)
+	return isUnconfirmed && !awaitsEffect && !m.Resolved && !s.hasEffect(ctx, m)
 }
 
 // hasEffect reports whether the record of an effect names a message. It returns false if it cannot read all of them.
-func (l *Ledger) hasEffect(ctx context.Context, m api.Message) (found bool) {
+func (s *Store) hasEffect(ctx context.Context, m api.Message) (found bool) {
 	ctx, cancel := context.WithTimeout(ctx, odbWait/2) // the other checks need the rest
 	defer cancel()
-	_ = l.scan(ctx, effectPrefix, "", func(o odb.Once) bool {
+	_ = s.scan(ctx, effectPrefix, "", func(o odb.Once) bool {
 		found = namesMessage(detailsOf(o).Messages, m)
 		return !found
 	})
 	return found
 }
 
-func (l *Ledger) hasWrites(ctx context.Context, m api.Message) bool {
-	all, _ := l.knownWrites(ctx, math.MaxInt)
+func (s *Store) hasWrites(ctx context.Context, m api.Message) bool {
+	all, _ := s.knownWrites(ctx, math.MaxInt)
 	for _, o := range all {
 		if d := detailsOf(o); (!d.Send || d.Held != "") && namesMessage(d.Messages, m) {
 			return true
@@ -155,11 +155,11 @@ func (l *Ledger) hasWrites(ctx context.Context, m api.Message) bool {
 	return false
 }
 
-func (l *Ledger) expiryWarning(ctx context.Context, m api.Message) string {
-	if l.cfg.Now().Sub(m.At) < DefaultKeep {
+func (s *Store) expiryWarning(ctx context.Context, m api.Message) string {
+	if s.cfg.Now().Sub(m.At) < DefaultKeep {
 		return ""
 	}
-	if mark, err := record.ResultsRetainedSince.Read(ctx, l.cfg.Store); err == nil {
+	if mark, err := smallstate.ResultsRetainedSince.Read(ctx, s.cfg.ODB); err == nil {
 		if since, err := time.Parse(time.RFC3339, mark.Value); err == nil && m.At.After(since) {
 			return ""
 		}

@@ -15,7 +15,7 @@ import (
 
 // Tracker implements [service.Tracker]. Its methods for ctx.once do nothing on a nil tracker.
 type Tracker struct {
-	ledger  *Ledger
+	store   *Store
 	root    *service.Call
 	message messageRef
 	repeats bool // an earlier call may have processed the message
@@ -44,19 +44,19 @@ type Tracker struct {
 }
 
 // Track implements [service.Outcomes].
-func (l *Ledger) Track(root *service.Call) service.Tracker {
+func (s *Store) Track(root *service.Call) service.Tracker {
 	m := messageRef{CID: root.CID, Service: root.Service, Resend: root.Channel != "alert"}
-	if l.cfg.Steps != nil {
-		m.Run = l.cfg.Steps.RunOf(root)
+	if s.cfg.Steps != nil {
+		m.Run = s.cfg.Steps.RunOf(root)
 	}
-	t := &Tracker{ledger: l, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, progress: map[string]progress{}, usedIDs: idSet{}}
+	t := &Tracker{store: s, root: root, repeats: true, resent: m.Resend && root.RepeatID != "", results: map[string][]byte{}, lost: map[string]details{}, progress: map[string]progress{}, usedIDs: idSet{}}
 	t.effects.unknown = map[string]bool{}
 	if t.resent {
 		m.CID = root.RepeatID
 	}
 	switch {
 	case root.Message != nil:
-		channel := cmp.Or(root.Identity.Channel, l.channelID(root.Message.Source))
+		channel := cmp.Or(root.Identity.Channel, s.channelID(root.Message.Source))
 		m.Identity, m.Source = digest(channel, root.Message.ID), textlimit.Prefix(root.Message.ID, maxSource)
 		t.repeats = !isFirstDelivery(root.Message) || root.Message.Attempt > 1 || t.resent
 		if root.Channel == "file" && m.Source != root.Message.ID {
@@ -74,8 +74,8 @@ func (l *Ledger) Track(root *service.Call) service.Tracker {
 }
 
 // channelID returns an identifier that survives a rename.
-func (l *Ledger) channelID(name string) string {
-	if snap := l.snapshot.Load(); snap != nil {
+func (s *Store) channelID(name string) string {
+	if snap := s.snapshot.Load(); snap != nil {
 		if d, ok := snap.Get("channel", name); ok {
 			return d.ID
 		}
@@ -110,12 +110,12 @@ func (t *Tracker) Retained(ctx context.Context, key string) (result []byte, foun
 	if t == nil || !t.repeats {
 		return nil, false, nil
 	}
-	o, err := t.ledger.read(ctx, retainedKey(key, t.message.Identity))
+	o, err := t.store.read(ctx, retainedKey(key, t.message.Identity))
 	if o.State != odb.OnceDone {
 		return nil, false, err
 	}
 	t.update(func() { t.retained = append(t.retained, o) })
-	result, err = t.ledger.decryptResult(ctx, o)
+	result, err = t.store.decryptResult(ctx, o)
 	return result, true, err
 }
 
@@ -130,31 +130,31 @@ func (t *Tracker) Lost(key, connection string, keep time.Duration) {
 // End implements [service.Tracker].
 func (t *Tracker) End(ctx context.Context, failed bool) {
 	t.update(func() { t.ended = true })
-	l := t.ledger
+	s := t.store
 	t.reportResults(ctx)
 	t.reportUnknownEffects(ctx)
 	t.endCorrection(ctx, failed)
 	t.endWrites(ctx, failed)
 	t.endIDs(ctx, failed)
 	for key, d := range t.lost {
-		if err := l.briefly(ctx, func(ctx context.Context) error { return t.describeLost(ctx, key, d, failed) }); err != nil {
-			l.cfg.Log.WarnContext(ctx, "cannot store the details of an unknown outcome", "key", key, "cid", t.root.CID, "error", err)
+		if err := s.briefly(ctx, func(ctx context.Context) error { return t.describeLost(ctx, key, d, failed) }); err != nil {
+			s.cfg.Log.WarnContext(ctx, "cannot store the details of an unknown outcome", "key", key, "cid", t.root.CID, "error", err)
 			break
 		}
 	}
 	for _, o := range t.retained {
 		d := detailsOf(o)
 		if !failed {
-			l.put(ctx, deletion(o), false)
+			s.put(ctx, deletion(o), false)
 		} else if !slices.Contains(d.Messages, t.message) { // a redelivery can have a new correlation ID
 			d.addMessage(t.message)
 			o.Answer = d.encode()
-			l.put(ctx, odb.OnceChange{To: o, Holders: []string{o.Holder}}, false)
+			s.put(ctx, odb.OnceChange{To: o, Holders: []string{o.Holder}}, false)
 		}
 	}
 	if failed {
 		for key, result := range t.results {
-			l.put(ctx, l.retain(key, result, t.message), false)
+			s.put(ctx, s.retain(key, result, t.message), false)
 		}
 	}
 }
@@ -162,7 +162,7 @@ func (t *Tracker) End(ctx context.Context, failed bool) {
 // describeLost adds what the call knows to the record of a key, unless an operator has decided it.
 func (t *Tracker) describeLost(ctx context.Context, key string, known details, failed bool) error {
 	for {
-		o, err := t.ledger.get(ctx, key)
+		o, err := t.store.get(ctx, key)
 		expiring := o.State == odb.OnceBegun && o.Left <= time.Second
 		if o.State != odb.OnceLost && !expiring {
 			return err
@@ -179,7 +179,7 @@ func (t *Tracker) describeLost(ctx context.Context, key string, known details, f
 			d.addMessage(t.message)
 		}
 		to.Answer = d.encode()
-		if err := t.ledger.change(ctx, odb.OnceChange{From: &o, To: to}); odb.KindOf(err) != odb.Conflict {
+		if err := t.store.change(ctx, odb.OnceChange{From: &o, To: to}); odb.KindOf(err) != odb.Conflict {
 			return err
 		}
 	}

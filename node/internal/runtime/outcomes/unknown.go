@@ -13,10 +13,10 @@ import (
 	"signalbox.internal/odb"
 )
 
-// eachUnknown visits the records that [Ledger.List] returns as unknown outcomes, oldest first, without
+// eachUnknown visits the records that [Store.List] returns as unknown outcomes, oldest first, without
 // describing them. It reports whether there may be more than the [MaxLost] that it reads.
-func (l *Ledger) eachUnknown(ctx context.Context, visit func(service string, o odb.Once, d *details)) (more bool, err error) {
-	all, err := l.lost(ctx)
+func (s *Store) eachUnknown(ctx context.Context, visit func(service string, o odb.Once, d *details)) (more bool, err error) {
+	all, err := s.lost(ctx)
 	isLost := make(map[string]bool, len(all))
 	for _, o := range all {
 		isLost[o.Key] = true
@@ -32,9 +32,9 @@ func (l *Ledger) eachUnknown(ctx context.Context, visit func(service string, o o
 }
 
 // CountUnknown counts up to [MaxLost] unknown outcomes by service. Records of earlier releases have no service.
-func (l *Ledger) CountUnknown(ctx context.Context) (map[string]int64, error) {
+func (s *Store) CountUnknown(ctx context.Context) (map[string]int64, error) {
 	counts := map[string]int64{}
-	_, err := l.eachUnknown(ctx, func(service string, _ odb.Once, _ *details) { counts[service]++ })
+	_, err := s.eachUnknown(ctx, func(service string, _ odb.Once, _ *details) { counts[service]++ })
 	return counts, err
 }
 
@@ -61,12 +61,12 @@ type UnknownGroup struct {
 }
 
 // Unknown reads the unknown outcomes, and describes up to listed in each group.
-func (l *Ledger) Unknown(ctx context.Context, listed int, p content.Permission) (out Unknown, err error) {
+func (s *Store) Unknown(ctx context.Context, listed int, p content.Permission) (out Unknown, err error) {
 	out.Runs = map[string]map[string]bool{}
 	out.byCID = map[string][]messageRef{}
 	out.identities = map[string]map[string]bool{}
 	groups := map[[2]string]*UnknownGroup{}
-	out.More, err = l.eachUnknown(ctx, func(service string, o odb.Once, d *details) {
+	out.More, err = s.eachUnknown(ctx, func(service string, o odb.Once, d *details) {
 		key := [2]string{service, d.Connection}
 		if groups[key] == nil {
 			groups[key] = &UnknownGroup{Service: service, Connection: d.Connection}
@@ -76,7 +76,7 @@ func (l *Ledger) Unknown(ctx context.Context, listed int, p content.Permission) 
 		g.Count++
 		g.Since = instant.Earliest(g.Since, cmp.Or(d.At, o.Begun))
 		if len(g.Oldest) < listed {
-			g.Oldest = append(g.Oldest, l.show(ctx, o, p))
+			g.Oldest = append(g.Oldest, s.show(ctx, o, p))
 		}
 		out.anonymous = out.anonymous || service == ""
 		for _, ref := range d.Messages {

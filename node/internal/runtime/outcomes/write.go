@@ -57,14 +57,14 @@ func (t *Tracker) messageJournal(ctx context.Context) *journal {
 }
 
 func (t *Tracker) newWrite(j *journal, to service.DeviceWrite) *write {
-	l := t.ledger
+	s := t.store
 	j.position++
 	w := &write{
-		Once: odb.Once{Holder: holder(l.cfg.Node, odb.NewID(), to.Service, t.root.CID)},
+		Once: odb.Once{Holder: holder(s.cfg.Node, odb.NewID(), to.Service, t.root.CID)},
 		details: details{
-			At: l.cfg.Now(), Connection: to.Connection, Target: textlimit.Bytes(to.Target, maxSource), Messages: []messageRef{t.message},
+			At: s.cfg.Now(), Connection: to.Connection, Target: textlimit.Bytes(to.Target, maxSource), Messages: []messageRef{t.message},
 			Journal: j.id(), Once: j.once, Batch: t.batch(), Position: j.position, State: j.state,
-			Device: l.deviceID(to.Connection), Address: digest(to.Target), Code: digest(t.root.Version()),
+			Device: s.deviceID(to.Connection), Address: digest(to.Target), Code: digest(t.root.Version()),
 		},
 	}
 	w.details.Keys = t.businessKeys()
@@ -105,7 +105,7 @@ func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func
 		return nil, err
 	}
 	if !taken {
-		_, taken = t.ledger.active.LoadOrStore(w.Key, true)
+		_, taken = t.store.active.LoadOrStore(w.Key, true)
 	}
 	if taken { // by another message with the same ID, so no resend may find this record
 		w.Key, w.details.Messages = writePrefix+digest(w.Holder), nil
@@ -113,9 +113,9 @@ func (t *Tracker) RecordWrite(ctx context.Context, to service.DeviceWrite) (func
 	t.noteOrder(ctx, w)
 	j.progressed = true
 	j.writes = append(j.writes, w)
-	if !t.ledger.put(ctx, w.change(odb.OnceBegun), true) { // another node has just started it
+	if !t.store.put(ctx, w.change(odb.OnceBegun), true) { // another node has just started it
 		w.earlier = true
-		t.ledger.active.Delete(w.Key)
+		t.store.active.Delete(w.Key)
 		return nil, t.blockOnUnknown(j, w)
 	}
 	return func(o service.WriteOutcome) { t.update(func() { t.finishWrite(ctx, w, o) }) }, nil
@@ -131,7 +131,7 @@ func (t *Tracker) findEarlier(ctx context.Context, j *journal, w *write) (taken 
 	}
 	for {
 		w.Key = j.freeKey(&w.details)
-		before := t.ledger.lookUp(ctx, w.Key)
+		before := t.store.lookUp(ctx, w.Key)
 		if before.State == "" || !repeats {
 			return before.State != ""
 		}
@@ -141,7 +141,7 @@ func (t *Tracker) findEarlier(ctx context.Context, j *journal, w *write) (taken 
 			continue
 		}
 		d := detailsOf(before) // without messages if the service has caught the error
-		t.ledger.decrypt(ctx, &d)
+		t.store.decrypt(ctx, &d)
 		differs := d.Encrypted == nil && d.Value != w.details.Value
 		if before.State != odb.OnceLost || !t.resent && differs {
 			return true
@@ -156,7 +156,7 @@ func (t *Tracker) noteOrder(ctx context.Context, w *write) {
 		w.details.AfterUnknown = w.details.AfterUnknown || e.lost
 		if e.lost && e.details.Later == "" {
 			e.details.Later = "the service continued after this write, starting with " + listWrites([]*write{w}) + ". Releasing sends it out of order"
-			t.ledger.put(ctx, e.change(odb.OnceBegun), false)
+			t.store.put(ctx, e.change(odb.OnceBegun), false)
 		}
 	}
 }
@@ -178,10 +178,10 @@ func (t *Tracker) awaitDecision(ctx context.Context, j *journal, unknown []*writ
 	}
 	for _, w := range unknown {
 		// A new holder prevents a node that has lost its lease from deleting the record.
-		r, previous := t.ledger.describe(w.Once), w.Holder
+		r, previous := t.store.describe(w.Once), w.Holder
 		w.Holder = holder(r.Node, odb.NewID(), r.Service, r.CID)
 		w.details.addMessage(t.message)
-		t.ledger.put(ctx, w.change(odb.OnceLost, previous), false)
+		t.store.put(ctx, w.change(odb.OnceLost, previous), false)
 	}
 	return t.blockOnUnknown(j, unknown[0])
 }
@@ -202,9 +202,9 @@ func (t *Tracker) block(j *journal, w *write, why string) error {
 func (t *Tracker) finishWrite(ctx context.Context, w *write, o service.WriteOutcome) {
 	switch o {
 	case service.WriteExecuted:
-		t.ledger.put(ctx, w.change(odb.OnceDone), false)
+		t.store.put(ctx, w.change(odb.OnceDone), false)
 	case service.WriteNotExecuted:
-		t.ledger.put(ctx, w.change(""), false)
+		t.store.put(ctx, w.change(""), false)
 	case service.WriteUnknown: // endWrites stores it, when the call's result is known
 		w.lost = true
 	}
@@ -213,7 +213,7 @@ func (t *Tracker) finishWrite(ctx context.Context, w *write, o service.WriteOutc
 // endWrites stores the unknown outcomes. Confirmed writes are retained only if the message waits for an
 // operator or was resumed, or their ctx.once is incomplete; after any other failure, a retry writes again.
 func (t *Tracker) endWrites(ctx context.Context, failed bool) {
-	l := t.ledger
+	s := t.store
 	writes := t.allWrites()
 	t.markStable(ctx)
 	waits := failed && (len(t.lost) > 0 || slices.ContainsFunc(writes, func(w *write) bool { return w.unknown() || w.earlier }))
@@ -224,14 +224,14 @@ func (t *Tracker) endWrites(ctx context.Context, failed bool) {
 			if !failed {
 				w.details.Messages = nil
 			}
-			l.cfg.Log.WarnContext(ctx, "device write outcome is unknown", "key", w.Key, "connection", w.details.Connection, "cid", t.root.CID)
-			l.put(ctx, w.change(odb.OnceLost), false)
+			s.cfg.Log.WarnContext(ctx, "device write outcome is unknown", "key", w.Key, "connection", w.details.Connection, "cid", t.root.CID)
+			s.put(ctx, w.change(odb.OnceLost), false)
 		case w.State == odb.OnceDone && !waits && w.details.Once == "":
-			l.put(ctx, deletion(w.Once), false)
+			s.put(ctx, deletion(w.Once), false)
 		}
 		if !w.earlier {
-			l.active.Delete(w.Key)
+			s.active.Delete(w.Key)
 		}
 	}
-	l.active.Delete(t.origin)
+	s.active.Delete(t.origin)
 }

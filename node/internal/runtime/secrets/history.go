@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -22,7 +22,7 @@ const (
 // was replaced, and the change log cannot supply it once the encryption keys have been rotated.
 type history []string
 
-var historyRecord = record.Record[history]{Cursor: record.SecretHistory, Key: "values"}
+var historyRecord = smallstate.Record[history]{Cursor: smallstate.SecretHistory, Key: "values"}
 
 // with returns h with values as its newest entries, within the limits.
 func (h history) with(values ...string) history {
@@ -109,7 +109,7 @@ func (m *Manager) sync(ctx context.Context) error {
 }
 
 func (m *Manager) save(ctx context.Context, values []string) error {
-	lock := record.Lock{Lease: record.SecretHistoryLease, Store: m.cfg.Leases, TTL: syncTimeout}
+	lock := smallstate.Lock{Lease: smallstate.SecretHistoryLease, Store: m.cfg.Leases, TTL: syncTimeout}
 	return historyRecord.Update(ctx, m.cfg.Cursors, lock, func(stored history) history {
 		m.maskStored(stored)
 		return stored.with(values...)

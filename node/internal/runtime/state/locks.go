@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -75,7 +75,7 @@ func (s *locks) take(ctx context.Context, c *service.Call, in lockArgs) (lockAns
 			return false, fault(http.StatusInternalServerError, "lock.own", "the lock %s is already held by this call or a parent call", in.Name)
 		}
 		sent := time.Now()
-		lease, err = record.ServiceLease.For(in.Name).Take(ctx, s.store, holder, s.ttl)
+		lease, err = smallstate.ServiceLease.For(in.Name).Take(ctx, s.store, holder, s.ttl)
 		lease.Expires = sent.Add(s.ttl) // by this node's clock, from here on
 		if err != nil && odb.KindOf(err) == odb.Conflict {
 			return false, nil

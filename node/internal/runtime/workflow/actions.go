@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -64,7 +64,7 @@ func (m *Runner) Act(ctx context.Context, name, account string, request api.Work
 
 // isRepair reports whether the action stores something that earlier releases would misread.
 func (a action) isRepair() bool {
-	return a.To != "" || a.name == workflows.Rerun || a.name == workflows.Close || a.name == workflows.Extend
+	return a.To != "" || a.name == workflowapi.Rerun || a.name == workflowapi.Close || a.name == workflowapi.Extend
 }
 
 func (a action) validate() error {
@@ -77,7 +77,7 @@ func (a action) validate() error {
 		return checkSignal(a.signal())
 	case a.name == api.RunSettle && (len(a.Result) > 0) == (a.Fail != ""):
 		return errors.New("give either the result, if the step happened, or the reason to fail it, if it did not")
-	case a.name == workflows.Extend && a.Until.IsZero():
+	case a.name == workflowapi.Extend && a.Until.IsZero():
 		return errors.New("until is required: the new deadline")
 	case !a.isRepair() && !slices.Contains([]string{api.RunRetry, api.RunSettle, api.RunCancel, api.RunResume, api.RunMigrate}, a.name):
 		return errors.New("there is no such action")
@@ -154,12 +154,12 @@ func (r *run) actions(deployed string) []string {
 	allow(api.RunResume, paused || r.Confirm)
 	undoBlocked := len(r.blocked()) > 0 && r.Steps[0].Kind == kindUndo
 	allow(api.RunMigrate, (forward && !r.Early || undoBlocked) && deployed != r.Hash) // without a deployed version, it needs a new name
-	allow(workflows.Extend, r.extendable())
+	allow(workflowapi.Extend, r.extendable())
 	if r.closable() {
-		all = append(all, workflows.Close)
+		all = append(all, workflowapi.Close)
 	}
 	if r.rerunnable() && deployed != "" {
-		all = append(all, workflows.Rerun)
+		all = append(all, workflowapi.Rerun)
 	} else if r.rerunnable() {
 		all = append(all, api.RunMigrate)
 	}
@@ -169,14 +169,14 @@ func (r *run) actions(deployed string) []string {
 // checkAllowed returns an error that says why an action does not apply to the run.
 func (r *run) checkAllowed(name, deployed string) error {
 	allowed := r.actions(deployed)
-	switch needsCode := name == api.RunMigrate || name == workflows.Rerun && r.rerunnable(); {
+	switch needsCode := name == api.RunMigrate || name == workflowapi.Rerun && r.rerunnable(); {
 	case needsCode && deployed == "":
 		return fmt.Errorf("the workflow %s is not deployed; if it was renamed, move the run with signalbox workflow migrate --to NEW_NAME", r.Workflow)
 	case slices.Contains(allowed, name):
 		return nil
-	case name == workflows.Rerun && r.belongsToParent():
+	case name == workflowapi.Rerun && r.belongsToParent():
 		return fmt.Errorf("the run is a child whose outcome its parent has received; rerun the parent %s %s instead", r.Parent.Workflow, r.Parent.ID)
-	case name == workflows.Rerun && r.State.Finished() && r.NoRerun != "":
+	case name == workflowapi.Rerun && r.State.Finished() && r.NoRerun != "":
 		return errors.New("the run cannot start again, because " + r.NoRerun)
 	}
 	state := string(r.State)
@@ -226,11 +226,11 @@ func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowO
 		out.Detail = r.cancel(a)
 	case api.RunResume:
 		r.resume(a.account, a.Confirm == nil || *a.Confirm)
-	case workflows.Rerun:
+	case workflowapi.Rerun:
 		warnings, err = m.rerun(ctx, r, a, deployed)
-	case workflows.Close:
+	case workflowapi.Close:
 		out.Detail, warnings = r.close(a)
-	case workflows.Extend:
+	case workflowapi.Extend:
 		err = r.extend(a)
 	default:
 		var changes optionChanges

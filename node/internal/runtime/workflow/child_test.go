@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -119,7 +119,7 @@ func openTestDB(t *testing.T) *sqldb.DB {
 
 // operate resumes paused runs, and decides unknown outcomes by the ledger. It returns the root's state.
 func operate(ctx context.Context, m *Runner, l *ledger, root string) odb.WorkflowState {
-	open, _ := m.List(ctx, workflows.ListWorkflowRunsInput{State: "open"})
+	open, _ := m.List(ctx, workflowapi.ListWorkflowRunsInput{State: "open"})
 	for _, r := range open.Items {
 		a := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: r.Workflow, ID: r.ID, Version: r.Version}}}
 		switch {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -28,7 +28,7 @@ func (r *run) closable() bool {
 
 // close ends an open run without its undo, or records that a failed one needs no action.
 func (r *run) close(a action) (detail string, warnings []string) {
-	e := api.WorkflowEvent{Kind: workflows.Close, By: a.account}
+	e := api.WorkflowEvent{Kind: workflowapi.Close, By: a.account}
 	e.Error = bounded(api.WorkflowError{Code: "workflow.closed", Message: cmp.Or(a.Reason, "no reason was given")})
 	r.note(e)
 	r.Closed = true

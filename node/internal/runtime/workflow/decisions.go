@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // checkUnchanged returns an error if the operator may not have seen the run's current state. version is the one
@@ -32,9 +32,9 @@ func (r *run) checkUnchanged(a action, version int64) error {
 
 // rivalRepair returns the earlier repair that an action without a version would repeat or overrule, or nil.
 func (r *run) rivalRepair(a action) *event {
-	kinds := []string{workflows.Rerun, workflows.Close}
-	if a.name == workflows.Extend && r.Wait != nil && !r.Wait.Due.IsZero() {
-		kinds = []string{workflows.Extend}
+	kinds := []string{workflowapi.Rerun, workflowapi.Close}
+	if a.name == workflowapi.Extend && r.Wait != nil && !r.Wait.Due.IsZero() {
+		kinds = []string{workflowapi.Extend}
 	}
 	if !slices.Contains(kinds, a.name) {
 		return nil
@@ -44,7 +44,7 @@ func (r *run) rivalRepair(a action) *event {
 			continue
 		}
 		// A close that was meant for the failed run would end its rerun without an undo.
-		endsRerun := a.name == workflows.Close && e.Kind == workflows.Rerun && !r.State.Finished()
+		endsRerun := a.name == workflowapi.Close && e.Kind == workflowapi.Rerun && !r.State.Finished()
 		if endsRerun || e.By != a.account {
 			return e
 		}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // extendable reports whether the run is in a sleep, or in a wait with a timeout.
@@ -25,6 +25,6 @@ func (r *run) extend(a action) error {
 	}
 	r.arm(d)
 	r.Wait.Due = a.Until.UTC()
-	r.note(api.WorkflowEvent{Kind: workflows.Extend, Name: r.Wait.Name, By: a.account, Due: r.Wait.Due})
+	r.note(api.WorkflowEvent{Kind: workflowapi.Extend, Name: r.Wait.Name, By: a.account, Due: r.Wait.Due})
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -37,13 +37,13 @@ type movedError string
 
 func (e movedError) Error() string { return "the run was moved to the workflow " + string(e) }
 
-func formerNamesMark(workflow string) record.Mark {
-	return record.FormerWorkflows.For(digest(workflow))
+func formerNamesMark(workflow string) smallstate.Mark {
+	return smallstate.FormerWorkflows.For(digest(workflow))
 }
 
 // laterNamesMark returns the mark with the workflows to which runs were moved from one workflow.
-func laterNamesMark(workflow string) record.Mark {
-	return record.FormerWorkflows.For(digest(workflow, "later"))
+func laterNamesMark(workflow string) smallstate.Mark {
+	return smallstate.FormerWorkflows.For(digest(workflow, "later"))
 }
 
 // linkNames records that runs move from one workflow to another, which inherits the former names of the first.
@@ -63,7 +63,7 @@ func (m *Runner) linkNames(ctx context.Context, from, to string) error {
 	return m.addNames(ctx, formerNamesMark(to), inherited)
 }
 
-func (m *Runner) addNames(ctx context.Context, mark record.Mark, added formerNames) error {
+func (m *Runner) addNames(ctx context.Context, mark smallstate.Mark, added formerNames) error {
 	names := formerNames{}
 	if _, err := mark.Load(ctx, m.cfg.Marks, &names); err != nil {
 		return err

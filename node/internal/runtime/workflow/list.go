@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,7 +24,7 @@ func openStates() []odb.WorkflowState {
 }
 
 // List returns one page of runs, without their content.
-func (m *Runner) List(ctx context.Context, q workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
+func (m *Runner) List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
 	out := api.List[api.WorkflowRun]{Items: []api.WorkflowRun{}}
 	limit := min(cmp.Or(max(int(q.Limit), 0), defaultPage), maxPage)
 	query := odb.WorkflowQuery{Workflow: q.Workflow, Step: q.Step, Reason: q.Reason, Search: q.Q, Limit: limit + 1}

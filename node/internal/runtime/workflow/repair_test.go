@@ -12,10 +12,10 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -61,11 +61,11 @@ func TestSecondOperatorNeedsTheVersion(t *testing.T) {
 		first, second, account string
 		conflict               bool
 	}{
-		"rerun after a rerun":      {workflows.Rerun, workflows.Rerun, "b", true},
-		"rerun after one's own":    {workflows.Rerun, workflows.Rerun, "a", false},
-		"rerun after a close":      {workflows.Close, workflows.Rerun, "b", true},
-		"extend after an extend":   {workflows.Extend, workflows.Extend, "b", true},
-		"close after an extension": {workflows.Extend, workflows.Close, "b", false},
+		"rerun after a rerun":      {workflowapi.Rerun, workflowapi.Rerun, "b", true},
+		"rerun after one's own":    {workflowapi.Rerun, workflowapi.Rerun, "a", false},
+		"rerun after a close":      {workflowapi.Close, workflowapi.Rerun, "b", true},
+		"extend after an extend":   {workflowapi.Extend, workflowapi.Extend, "b", true},
+		"close after an extension": {workflowapi.Extend, workflowapi.Close, "b", false},
 	} {
 		r, second := newTestRun(), action{name: c.second, account: c.account}
 		r.Version, r.Wait = 7, &event{WorkflowEvent: api.WorkflowEvent{Due: time.Now()}}
@@ -176,7 +176,7 @@ func TestEveryLossOfChangesProtectsReruns(t *testing.T) {
 	}
 	m.cfg.RescueID = func() string { return "rescue 2" }
 	at := restoredAt()
-	mark, err := record.LostChanges.Read(t.Context(), m.cfg.Marks)
+	mark, err := smallstate.LostChanges.Read(t.Context(), m.cfg.Marks)
 	if err != nil || mark.Value != "rescue 2" || !at.Equal(mark.At) {
 		t.Errorf("the second rescue is dated %s, and stored as %+v, %v", at, mark, err)
 	}
@@ -257,7 +257,7 @@ func TestRepairWaitsForEveryMember(t *testing.T) {
 	old := errors.New("node old lacks it")
 	m.cfg.AdmitRepair = func(context.Context) error { return old }
 	request := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "saga", ID: "a"}}, Until: time.Now()}
-	for name, want := range map[string]error{workflows.Rerun: old, workflows.Close: old, workflows.Extend: old, api.RunMigrate: nil} {
+	for name, want := range map[string]error{workflowapi.Rerun: old, workflowapi.Close: old, workflowapi.Extend: old, api.RunMigrate: nil} {
 		if _, err := m.Act(t.Context(), name, "a", request); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", name, err, want)
 		}

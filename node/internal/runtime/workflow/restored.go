@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/instant"
-	"signalbox.internal/node/internal/platform/record"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 const restoredRerunWarning = "the run was restored from an earlier state, and may have been rerun or completed manually since; " +
@@ -30,20 +30,20 @@ func (m *Runner) RestoredAt(ctx context.Context) (time.Time, error) {
 // changesLostAt dates a rescue when it first sees it, because a rescue of a stopped node cannot write a mark.
 // A later time only protects more runs.
 func (m *Runner) changesLostAt(ctx context.Context) (time.Time, error) {
-	mark, err := record.LostChanges.Read(ctx, m.cfg.Marks)
+	mark, err := smallstate.LostChanges.Read(ctx, m.cfg.Marks)
 	rescue := m.cfg.RescueID()
 	if err != nil || rescue == "" || mark.Value == rescue {
 		return mark.At, err
 	}
-	if err := record.LostChanges.Write(ctx, m.cfg.Marks, rescue); err != nil {
+	if err := smallstate.LostChanges.Write(ctx, m.cfg.Marks, rescue); err != nil {
 		return time.Time{}, err
 	}
-	mark, err = record.LostChanges.Read(ctx, m.cfg.Marks)
+	mark, err = smallstate.LostChanges.Read(ctx, m.cfg.Marks)
 	return mark.At, err
 }
 
 func (m *Runner) backupRestoredAt(ctx context.Context) (time.Time, error) {
-	mark, err := record.RestoredBackup.Read(ctx, m.cfg.Marks)
+	mark, err := smallstate.RestoredBackup.Read(ctx, m.cfg.Marks)
 	if err != nil || mark.Value == "" {
 		return time.Time{}, err
 	}
@@ -55,7 +55,7 @@ func (m *Runner) backupRestoredAt(ctx context.Context) (time.Time, error) {
 // endedAt returns when a finished run last advanced. Closing or moving it afterwards does not count.
 func (r *run) endedAt() time.Time {
 	for _, e := range slices.Backward(r.events) {
-		if e.Kind != workflows.Close && e.Kind != kindMove {
+		if e.Kind != workflowapi.Close && e.Kind != kindMove {
 			return e.At
 		}
 	}

@@ -20,7 +20,7 @@ func retainedSignalID(runKey string, e api.WorkflowEvent) string {
 
 // RetainIDs must precede the deletion of the runs that finished more than age ago. A failed call records its
 // runs itself; this finds those of the unresolved messages whose call has crashed or ran under an earlier release.
-func (m *Runner) RetainIDs(ctx context.Context, age time.Duration, ledger *outcomes.Ledger, log outcomes.Messages) error {
+func (m *Runner) RetainIDs(ctx context.Context, age time.Duration, store *outcomes.Store, log outcomes.Messages) error {
 	const clockMargin = time.Minute // the ODB's clock decides what is deleted
 	before := m.cfg.Now().Add(clockMargin - age)
 	q := odb.WorkflowQuery{States: []odb.WorkflowState{odb.WorkflowDone, odb.WorkflowFailed, odb.WorkflowCancelled}, AfterStarted: before, Limit: maxPage}
@@ -38,14 +38,14 @@ func (m *Runner) RetainIDs(ctx context.Context, age time.Duration, ledger *outco
 		last := page[len(page)-1]
 		q.AfterStarted, q.AfterKey = last.Started, last.Key
 		expiring := slices.DeleteFunc(page, func(r odb.WorkflowRun) bool { return r.Updated.After(before) })
-		if err := m.retainIDsOf(ctx, ledger, expiring, origins); err != nil {
+		if err := m.retainIDsOf(ctx, store, expiring, origins); err != nil {
 			return err
 		}
 	}
 }
 
 // retainIDsOf makes the messages that have started runs retain their IDs and those of their signals.
-func (m *Runner) retainIDsOf(ctx context.Context, ledger *outcomes.Ledger, runs []odb.WorkflowRun, origins map[string][]string) error {
+func (m *Runner) retainIDsOf(ctx context.Context, store *outcomes.Store, runs []odb.WorkflowRun, origins map[string][]string) error {
 	ids := map[string][]string{} // by the message's correlation ID
 	for _, row := range runs {
 		cids := slices.Concat(origins[decodeHead(row, time.Time{}).CID], origins[originOfID(row.ID)])
@@ -65,7 +65,7 @@ func (m *Runner) retainIDsOf(ctx context.Context, ledger *outcomes.Ledger, runs 
 		}
 	}
 	for cid, retained := range ids {
-		if err := ledger.RetainIDs(ctx, cid, retained); err != nil {
+		if err := store.RetainIDs(ctx, cid, retained); err != nil {
 			return err
 		}
 	}

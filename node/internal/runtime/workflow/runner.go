@@ -48,7 +48,7 @@ type Queue interface {
 	Backlog() (messages int64, used bool)
 }
 
-// Outcomes reads the records of ctx.once and of device writes; *outcomes.Ledger implements it.
+// Outcomes reads the records of ctx.once and of device writes; *outcomes.Store implements it.
 type Outcomes interface {
 	HasResult(ctx context.Context, key string) (bool, error)
 	UnknownByCall(ctx context.Context) (map[string]string, error)

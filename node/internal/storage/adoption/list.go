@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
-// The values in [record.PinnedSettings]. An entry has no effect while its definition lacks the former value.
+// The values in [smallstate.PinnedSettings]. An entry has no effect while its definition lacks the former value.
 const (
 	undecided = "undecided"
 	kept      = "kept"
@@ -23,15 +23,15 @@ const (
 
 func keyOf(d odb.Definition, code string) string { return d.ID + "_" + code }
 
-func (m *Manager) lock() record.Lock {
-	return record.Lock{Lease: record.AdoptionLease, Store: m.Store, TTL: leaseTTL, Retry: record.RetryEvery(100 * time.Millisecond)}
+func (m *Manager) lock() smallstate.Lock {
+	return smallstate.Lock{Lease: smallstate.AdoptionLease, Store: m.Store, TTL: leaseTTL, Retry: smallstate.RetryEvery(100 * time.Millisecond)}
 }
 
 // readList returns the state of each pin by its key.
 func (m *Manager) readList(ctx context.Context) (map[string]string, error) {
 	listed := map[string]string{}
 	for after := ""; ; {
-		page, err := record.PinnedSettings.Page(ctx, m.Cursors, after, listPage)
+		page, err := smallstate.PinnedSettings.Page(ctx, m.Cursors, after, listPage)
 		if err != nil {
 			return nil, fmt.Errorf("read the pinned settings: %w", err)
 		}
@@ -74,7 +74,7 @@ func (m *Manager) list(ctx context.Context, fence odb.Lease, keys []string) erro
 
 func (m *Manager) write(ctx context.Context, fence odb.Lease, entries []odb.CursorEntry) error {
 	for page := range slices.Chunk(entries, listPage) {
-		if err := record.PinnedSettings.Write(ctx, m.Cursors, fence, page...); err != nil {
+		if err := smallstate.PinnedSettings.Write(ctx, m.Cursors, fence, page...); err != nil {
 			return fmt.Errorf("list the pinned settings: %w", err)
 		}
 	}
@@ -87,5 +87,5 @@ func (m *Manager) Keep(ctx context.Context, s Setting) error {
 	for _, d := range append([]odb.Definition{s.Definition}, s.Further...) {
 		entries = append(entries, odb.CursorEntry{Key: keyOf(d, s.Code), Value: []byte(kept)})
 	}
-	return record.WithLock(ctx, m.lock(), func(fence odb.Lease) error { return m.write(ctx, fence, entries) })
+	return smallstate.WithLock(ctx, m.lock(), func(fence odb.Lease) error { return m.write(ctx, fence, entries) })
 }

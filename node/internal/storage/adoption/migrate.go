@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -18,7 +18,7 @@ const (
 
 // migratedAt returns the revision from which an omitted field means the current default.
 func (m *Manager) migratedAt(ctx context.Context) (revision int64, migrated bool, err error) {
-	migrated, err = record.DefaultsAdopted.Load(ctx, m.Store, &revision)
+	migrated, err = smallstate.DefaultsAdopted.Load(ctx, m.Store, &revision)
 	return revision, migrated, err
 }
 
@@ -58,7 +58,7 @@ func (m *Manager) Migrate(ctx context.Context) error {
 	}
 	lock := m.lock()
 	lock.Retry = nil
-	err := record.WithLock(ctx, lock, func(fence odb.Lease) error { return m.migrate(ctx, fence) })
+	err := smallstate.WithLock(ctx, lock, func(fence odb.Lease) error { return m.migrate(ctx, fence) })
 	if odb.KindOf(err) == odb.Conflict { // the next attempt sees the other node's result, or the user's change
 		return nil
 	}
@@ -80,7 +80,7 @@ func (m *Manager) migrate(ctx context.Context, fence odb.Lease) error {
 		}
 		if len(changes) == 0 {
 			defer m.Announce(snap.Revision())
-			return record.DefaultsAdopted.Save(ctx, m.Store, snap.Revision())
+			return smallstate.DefaultsAdopted.Save(ctx, m.Store, snap.Revision())
 		}
 		if err := m.list(ctx, fence, keys); err != nil {
 			return err
@@ -148,5 +148,5 @@ func (m *Manager) ListPins(ctx context.Context, e Earlier) error {
 	if len(e.keys) == 0 {
 		return nil
 	}
-	return record.WithLock(ctx, m.lock(), func(fence odb.Lease) error { return m.list(ctx, fence, e.keys) })
+	return smallstate.WithLock(ctx, m.lock(), func(fence odb.Lease) error { return m.list(ctx, fence, e.keys) })
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -19,11 +19,11 @@ const (
 // so a revocation without this lock could miss it. Once work has started, canceling ctx does not interrupt it.
 // Calls must not be nested.
 func Exclusive(ctx context.Context, leases odb.Leases, work func(context.Context, odb.Lease) error) error {
-	lock := record.Lock{
-		Lease: record.CredentialsLease, Store: leases, TTL: leaseTTL, Retry: retry,
+	lock := smallstate.Lock{
+		Lease: smallstate.CredentialsLease, Store: leases, TTL: leaseTTL, Retry: retry,
 		TakeTimeout: workTime, ReleaseTimeout: leaseTTL - workTime,
 	}
-	return record.WithLock(ctx, lock, func(lease odb.Lease) error {
+	return smallstate.WithLock(ctx, lock, func(lease odb.Lease) error {
 		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), workTime)
 		defer cancel()
 		return work(limited, lease)

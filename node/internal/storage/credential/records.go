@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -59,10 +59,10 @@ type Records struct {
 // In returns the records in a store.
 func In(cursors odb.Cursors) Records {
 	return Records{
-		Table[Details]{cursors, record.TokenDetails},
-		Table[string]{cursors, record.SpentTokens},
-		Table[Events]{cursors, record.AccountEvents},
-		Table[Provisioning]{cursors, record.AccountProvisioning},
+		Table[Details]{cursors, smallstate.TokenDetails},
+		Table[string]{cursors, smallstate.SpentTokens},
+		Table[Events]{cursors, smallstate.AccountEvents},
+		Table[Provisioning]{cursors, smallstate.AccountProvisioning},
 	}
 }
 

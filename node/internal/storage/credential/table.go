@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica/comparison"
 )
@@ -17,17 +17,17 @@ const pageSize = 500
 // Table stores JSON records in a cursor, under the hashes of their keys. Writes require the lease of [Exclusive].
 type Table[T any] struct {
 	cursors odb.Cursors
-	cursor  record.Cursor
+	cursor  smallstate.Cursor
 }
 
-func (t Table[T]) recordOf(key string) record.Record[T] {
-	return record.Record[T]{Cursor: t.cursor, Key: security.HashToken(key)}
+func (t Table[T]) recordOf(key string) smallstate.Record[T] {
+	return smallstate.Record[T]{Cursor: t.cursor, Key: security.HashToken(key)}
 }
 
 // Get returns the record of a key, or the zero value if there is none.
 func (t Table[T]) Get(ctx context.Context, key string) (T, error) {
 	value, err := t.recordOf(key).Load(comparison.ForCredentials(ctx), t.cursors)
-	if record.IsDamaged(err) {
+	if smallstate.IsDamaged(err) {
 		return value, t.damaged(err)
 	}
 	return value, err

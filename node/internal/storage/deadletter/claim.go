@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -32,7 +32,7 @@ var ErrClaimed = errors.New("another request is resending or discarding it; chec
 type Claim struct {
 	Letter
 	store     *Store
-	lock      record.Lock
+	lock      smallstate.Lock
 	lease     odb.Lease
 	firstPart []byte // the part of the message that the main row holds
 
@@ -44,7 +44,7 @@ type Claim struct {
 // Claim locks a dead letter for a resend or discard. The caller must call Release. The error is
 // NotFound if the dead letter does not exist.
 func (s *Store) Claim(ctx context.Context, key string) (*Claim, error) {
-	lock := record.Lock{Lease: record.DeadLetterLease.For(key), Store: s.cfg.Leases, TTL: claimTTL, ReleaseTimeout: 5 * time.Second}
+	lock := smallstate.Lock{Lease: smallstate.DeadLetterLease.For(key), Store: s.cfg.Leases, TTL: claimTTL, ReleaseTimeout: 5 * time.Second}
 	lease, err := lock.Acquire(ctx)
 	if odb.KindOf(err) == odb.Conflict {
 		return nil, ErrClaimed

@@ -12,11 +12,11 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
-// The cursor [record.DeliveredMessages] is a log of successes in numbered pages. A success is a dead letter key,
+// The cursor [smallstate.DeliveredMessages] is a log of successes in numbered pages. A success is a dead letter key,
 // which is a digest, followed by its Unix time. The entry lastPageKey holds the number of the page that is being filled.
 const (
 	digestSize  = KeyLength / 2
@@ -49,14 +49,14 @@ type deliveredLog struct {
 
 // append stores encoded successes in one transaction, and removes the oldest pages.
 func (l *deliveredLog) append(ctx context.Context, successes []byte) error {
-	lock := record.Lock{Lease: record.DeliveredLease, Store: l.leases, TTL: countInterval, Retry: record.RetryEvery(50 * time.Millisecond)}
-	return record.WithLock(ctx, lock, func(fence odb.Lease) error {
-		number, err := record.DeliveredMessages.Get(ctx, l.cursors, lastPageKey)
+	lock := smallstate.Lock{Lease: smallstate.DeliveredLease, Store: l.leases, TTL: countInterval, Retry: smallstate.RetryEvery(50 * time.Millisecond)}
+	return smallstate.WithLock(ctx, lock, func(fence odb.Lease) error {
+		number, err := smallstate.DeliveredMessages.Get(ctx, l.cursors, lastPageKey)
 		if err != nil {
 			return err
 		}
 		page, _ := strconv.ParseUint(string(number), 10, 64) //nolint:errcheck // the first page is 0
-		started, err := record.DeliveredMessages.Get(ctx, l.cursors, pageKey(page))
+		started, err := smallstate.DeliveredMessages.Get(ctx, l.cursors, pageKey(page))
 		if err != nil {
 			return err
 		}
@@ -74,7 +74,7 @@ func (l *deliveredLog) append(ctx context.Context, successes []byte) error {
 		if last := strconv.FormatUint(page, 10); last != string(number) {
 			entries = append(entries, odb.CursorEntry{Key: lastPageKey, Value: []byte(last)})
 		}
-		return record.DeliveredMessages.Write(ctx, l.cursors, fence, entries...)
+		return smallstate.DeliveredMessages.Write(ctx, l.cursors, fence, entries...)
 	})
 }
 
@@ -106,7 +106,7 @@ func (l *deliveredLog) refresh(ctx context.Context) (started []byte, _ error) {
 		l.cached, l.after, l.cachedAt = nil, lastPageKey, time.Now()
 	}
 	for {
-		entries, err := record.DeliveredMessages.Page(ctx, l.cursors, l.after, pageSize)
+		entries, err := smallstate.DeliveredMessages.Page(ctx, l.cursors, l.after, pageSize)
 		if err != nil {
 			return nil, err
 		}

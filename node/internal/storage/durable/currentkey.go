@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
-// maxKeyHistory is how many encryption key IDs [record.KeyHistory] retains: the cluster's current
+// maxKeyHistory is how many encryption key IDs [smallstate.KeyHistory] retains: the cluster's current
 // key, then the superseded keys, newest first. A node switches keys only if its own key is listed as
 // superseded. An outdated record, as during a rotation or after a key replacement, therefore never
 // makes a node switch back to an older key.
@@ -28,7 +28,7 @@ var ErrStaleKey = errors.New("this node missed a key rotation")
 // readKeyHistory returns the IDs of the cluster's current and superseded encryption keys. Both are
 // empty if none were recorded.
 func (s *Store) readKeyHistory(ctx context.Context) (current string, superseded []string, err error) {
-	entry, err := record.KeyHistory.Read(ctx, s.cfg.Metadata)
+	entry, err := smallstate.KeyHistory.Read(ctx, s.cfg.Metadata)
 	current, rest, _ := strings.Cut(entry.Value, " ")
 	return current, strings.Fields(rest), err
 }
@@ -53,7 +53,7 @@ func (s *Store) Supersede(ctx context.Context, currentID string, oldIDs ...strin
 			ids = append(ids, id)
 		}
 	}
-	return record.KeyHistory.Write(ctx, s.cfg.Metadata, strings.Join(ids, " "))
+	return smallstate.KeyHistory.Write(ctx, s.cfg.Metadata, strings.Join(ids, " "))
 }
 
 // useCurrentKey switches to the cluster's current encryption key if this node missed a rotation. If

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -25,9 +25,9 @@ func (s *Store) renewPartitions(ctx context.Context, now time.Time) error {
 	if err != nil || len(due) == 0 {
 		return err
 	}
-	lock := record.Lock{Lease: record.RenewalLease, Store: s.cfg.Leases, TTL: time.Minute}
+	lock := smallstate.Lock{Lease: smallstate.RenewalLease, Store: s.cfg.Leases, TTL: time.Minute}
 	renewal := odb.CursorEntry{Key: renewedKey, Value: []byte(now.Format(time.RFC3339))}
-	return record.WithLock(ctx, lock, func(fence odb.Lease) error {
+	return smallstate.WithLock(ctx, lock, func(fence odb.Lease) error {
 		for _, partition := range due {
 			if err := partition.Write(ctx, s, fence, renewal); err != nil {
 				return fmt.Errorf("renew the cursor %s: %w", partition.Name(), err)
@@ -38,8 +38,8 @@ func (s *Store) renewPartitions(ctx context.Context, now time.Time) error {
 }
 
 // duePartitions returns the partitions that have content and no recent renewal.
-func (s *Store) duePartitions(ctx context.Context, now time.Time) (due []record.Cursor, err error) {
-	ids, err := record.ChannelPosition.Suffixes(ctx, s)
+func (s *Store) duePartitions(ctx context.Context, now time.Time) (due []smallstate.Cursor, err error) {
+	ids, err := smallstate.ChannelPosition.Suffixes(ctx, s)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (s *Store) duePartitions(ctx context.Context, now time.Time) (due []record.
 		if !isPartition || !exists[channel] {
 			continue
 		}
-		partition := record.ChannelPosition.For(id)
+		partition := smallstate.ChannelPosition.For(id)
 		if now.Sub(s.renewedAt(ctx, partition)).Abs() < renewEvery {
 			continue
 		}
@@ -68,7 +68,7 @@ func (s *Store) duePartitions(ctx context.Context, now time.Time) (due []record.
 }
 
 // renewedAt returns the time of a partition's last renewal, or zero if that is absent or unreadable.
-func (s *Store) renewedAt(ctx context.Context, partition record.Cursor) time.Time {
+func (s *Store) renewedAt(ctx context.Context, partition smallstate.Cursor) time.Time {
 	value, err := partition.Get(ctx, s, renewedKey)
 	if err != nil {
 		return time.Time{}

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"sync"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
-// continuationSuffix ends a member's first ODB metadata entry, [record.Features], while its second,
-// [record.MoreFeatures], is valid.
+// continuationSuffix ends a member's first ODB metadata entry, [smallstate.Features], while its second,
+// [smallstate.MoreFeatures], is valid.
 //
 // Metadata entries are used because replicas of every release store them identically, whereas an older
 // replica would drop a new field of [odb.MemberReport]. There are two because an entry holds only 4,000
@@ -68,23 +68,23 @@ func Announce(ctx context.Context, store odb.Marks, id string) error {
 	if got, err := announcedFeatureHashes(ctx, store, id); err != nil || got == first+" "+second {
 		return err
 	}
-	if err := record.MoreFeatures.For(id).Write(ctx, store, second); err != nil {
+	if err := smallstate.MoreFeatures.For(id).Write(ctx, store, second); err != nil {
 		return err
 	}
-	return record.Features.For(id).Write(ctx, store, first)
+	return smallstate.Features.For(id).Write(ctx, store, first)
 }
 
 // announcedFeatureHashes returns the space-separated hashes of the features that a member has recorded in
 // the ODB, or "" if it never announced any.
 func announcedFeatureHashes(ctx context.Context, store odb.Marks, id string) (string, error) {
-	first, err := record.Features.For(id).Read(ctx, store)
+	first, err := smallstate.Features.For(id).Read(ctx, store)
 	if err != nil {
 		return "", err
 	}
 	if !strings.HasSuffix(first.Value, continuationSuffix) {
 		return first.Value, nil
 	}
-	second, err := record.MoreFeatures.For(id).Read(ctx, store)
+	second, err := smallstate.MoreFeatures.For(id).Read(ctx, store)
 	if err != nil {
 		return "", err
 	}

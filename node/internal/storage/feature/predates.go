@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -38,7 +38,7 @@ func supportedSince(ctx context.Context, store Store, capability string) (since 
 		return since, err
 	}
 	for _, m := range members {
-		entry, err := record.MoreFeatures.For(m.ID).Read(ctx, store)
+		entry, err := smallstate.MoreFeatures.For(m.ID).Read(ctx, store)
 		if err != nil {
 			return since, err
 		}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -40,7 +40,7 @@ func (c *Cache) RecordLostAccounts(ctx context.Context, metadata MetadataStore, 
 		return nil
 	}
 	c.log.WarnContext(ctx, "accounts were lost with an earlier ODB; "+recoverAccessAdvice, "accounts", lost)
-	if err := record.LostAccounts.Write(ctx, metadata, abbreviateNames(lost)); err != nil {
+	if err := smallstate.LostAccounts.Write(ctx, metadata, abbreviateNames(lost)); err != nil {
 		c.log.WarnContext(ctx, "cannot record lost accounts in the ODB", "error", err)
 	}
 	return lost
@@ -61,7 +61,7 @@ func (c *Cache) Warnings(ctx context.Context, metadata MetadataStore) []string {
 	if access == nil || hasPassword(access) {
 		return out
 	}
-	if m, err := record.LostAccounts.Read(ctx, metadata); err == nil && m.Value != "" {
+	if m, err := smallstate.LostAccounts.Read(ctx, metadata); err == nil && m.Value != "" {
 		out = append(out, "accounts were lost with an earlier ODB ("+m.Value+"); "+recoverAccessAdvice)
 	}
 	return out

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"os"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -44,7 +44,7 @@ func (l *Link) Accept(ctx context.Context, schedule string) error {
 	}
 	if b.Missing == "" {
 		_, err := ask(l, op, looking, func(s odb.Store) (struct{}, error) {
-			return struct{}{}, errors.Join(s.GiveUpRuns(ctx, schedule), l.pauseWorkflowRuns(ctx, s), record.LostChanges.Write(ctx, s, "older ODB"))
+			return struct{}{}, errors.Join(s.GiveUpRuns(ctx, schedule), l.pauseWorkflowRuns(ctx, s), smallstate.LostChanges.Write(ctx, s, "older ODB"))
 		})
 		if err != nil {
 			return err

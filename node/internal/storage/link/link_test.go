@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -277,7 +277,7 @@ func TestAcceptPausesWorkflowRuns(t *testing.T) {
 	if h, err := db.ReadWorkflowRun(ctx, run.Key); err != nil || h.Run.State != odb.WorkflowPaused {
 		t.Errorf("got %+v, %v; want a paused run", h.Run, err)
 	}
-	if mark, err := record.LostChanges.Read(ctx, db.(odb.Marks)); err != nil || mark.At.IsZero() {
+	if mark, err := smallstate.LostChanges.Read(ctx, db.(odb.Marks)); err != nil || mark.At.IsZero() {
 		t.Errorf("got %+v, %v; want the time that protects the reruns of failed runs", mark, err)
 	}
 }

@@ -3,13 +3,13 @@ package pause
 import (
 	"context"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
 type controls = map[string]odb.ChannelControl
 
-var controlsRecord = record.Record[controls]{Cursor: record.ChannelControls, Key: entryKey, Title: "which channels are paused"}
+var controlsRecord = smallstate.Record[controls]{Cursor: smallstate.ChannelControls, Key: entryKey, Title: "which channels are paused"}
 
 // ReadControls returns the controls of channels, by ID.
 func (s Store) ReadControls(ctx context.Context) (map[string]odb.ChannelControl, error) {

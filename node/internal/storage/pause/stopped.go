@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/odb"
@@ -62,7 +62,7 @@ func (s Stopped) Pause(ctx context.Context, reason string, startTunnels bool) er
 	}
 	store, ring, err := s.open()
 	if err == nil {
-		err = record.WithLock(ctx, store.lock(), func(fence odb.Lease) error { return pauseRecord.Save(ctx, store.Cursors, fence, p) })
+		err = smallstate.WithLock(ctx, store.lock(), func(fence odb.Lease) error { return pauseRecord.Save(ctx, store.Cursors, fence, p) })
 	}
 	if err == nil {
 		err = s.pauseLastGood(ring, p)

@@ -6,7 +6,7 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +15,7 @@ const (
 	leaseTTL = 10 * time.Second
 )
 
-var pauseRecord = record.Record[*odb.Pause]{Cursor: record.ClusterPause, Key: entryKey, Title: "whether the cluster is paused"}
+var pauseRecord = smallstate.Record[*odb.Pause]{Cursor: smallstate.ClusterPause, Key: entryKey, Title: "whether the cluster is paused"}
 
 // FloatingAddress is the ID and name of the floating address, which has no definition.
 const FloatingAddress = "floating-address"
@@ -49,7 +49,7 @@ func (s Store) End(ctx context.Context, now time.Time) error {
 }
 
 func (s Store) change(ctx context.Context, edit func(*odb.Pause)) error {
-	return record.WithLock(ctx, s.lock(), func(fence odb.Lease) error {
+	return smallstate.WithLock(ctx, s.lock(), func(fence odb.Lease) error {
 		p, err := s.Read(ctx)
 		if !p.Active() {
 			return err
@@ -59,6 +59,6 @@ func (s Store) change(ctx context.Context, edit func(*odb.Pause)) error {
 	})
 }
 
-func (s Store) lock() record.Lock {
-	return record.Lock{Lease: record.PauseLease, Store: s.Leases, TTL: leaseTTL, Retry: record.RetryEvery(50 * time.Millisecond)}
+func (s Store) lock() smallstate.Lock {
+	return smallstate.Lock{Lease: smallstate.PauseLease, Store: s.Leases, TTL: leaseTTL, Retry: smallstate.RetryEvery(50 * time.Millisecond)}
 }

@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/raftgroup"
@@ -88,7 +88,7 @@ func (s *Stopped) finishSalvage(ctx context.Context, db *sqldb.DB, report *odb.S
 	}
 	_, err = db.AppendAudit(ctx, []odb.AuditEntry{{Node: s.node, Source: "cli", Action: "salvageODB", Outcome: odb.AuditDone, Detail: detail}})
 	if err == nil {
-		err = record.LostChanges.Write(ctx, db, "salvage")
+		err = smallstate.LostChanges.Write(ctx, db, "salvage")
 	}
 	if err != nil || !report.Paused {
 		return err

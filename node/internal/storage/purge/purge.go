@@ -8,7 +8,7 @@ import (
 	"encoding/hex"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -31,14 +31,14 @@ type Store struct {
 }
 
 // recordOf derives the key from the ID, because a key allows fewer characters.
-func recordOf(channelID string) record.Record[[]Purge] {
+func recordOf(channelID string) smallstate.Record[[]Purge] {
 	sum := sha256.Sum256([]byte(channelID))
-	return record.Record[[]Purge]{Cursor: record.Purges, Key: hex.EncodeToString(sum[:16])}
+	return smallstate.Record[[]Purge]{Cursor: smallstate.Purges, Key: hex.EncodeToString(sum[:16])}
 }
 
 // Add records a purge of the channel with an ID.
 func (s Store) Add(ctx context.Context, channelID string, p Purge) error {
-	lock := record.Lock{Lease: record.PurgesLease, Store: s.Leases, TTL: leaseTTL, MaxWait: 2 * leaseTTL, Retry: record.RetryEvery(50 * time.Millisecond)}
+	lock := smallstate.Lock{Lease: smallstate.PurgesLease, Store: s.Leases, TTL: leaseTTL, MaxWait: 2 * leaseTTL, Retry: smallstate.RetryEvery(50 * time.Millisecond)}
 	return recordOf(channelID).Update(ctx, s.Cursors, lock, func(all []Purge) []Purge {
 		all = append(all, p)
 		return all[max(0, len(all)-maxPurges):]

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/content"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -72,7 +72,7 @@ func (l *Log) Adopt(ctx context.Context, channel odb.Named[*odb.ChannelSpec], fa
 				continue
 			}
 			if f.At.Before(restored) { // the new time no longer shows it
-				f.Code = todo.CodeRestored
+				f.Code = todoapi.CodeRestored
 			}
 			f.At = now
 		}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -121,7 +121,7 @@ type storedSpan struct {
 // outcomeOf classifies an exchange. A client error (4xx) is a rejection, not a failure.
 func outcomeOf(e *trace.Exchange) int {
 	switch status := cmp.Or(e.Fault.Status, e.Status); {
-	case e.Fault.Code == todo.CodeHeldBack && e.Resent == "" && RepliesToSender(e.Transport): // its sender cannot decide that
+	case e.Fault.Code == todoapi.CodeHeldBack && e.Resent == "" && RepliesToSender(e.Transport): // its sender cannot decide that
 		return outcomeFailed
 	case status >= http.StatusBadRequest && status < http.StatusInternalServerError:
 		return outcomeRefused

@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 // Sample is a successful input of a channel before it was decoded. Unlike a record, it is not a message of
@@ -73,7 +73,7 @@ func (s *Sample) withoutCredentials() *Sample {
 	if s.Request != nil {
 		r := *s.Request
 		if slices.ContainsFunc(strings.Split(r.Query, "&"), isCredentialParameter) {
-			return s.stub(rehearsals.ReasonRedacted)
+			return s.stub(rehearsalapi.ReasonRedacted)
 		}
 		r.Header = maps.Clone(r.Header)
 		for name := range r.Header {
@@ -155,13 +155,13 @@ func (l *Log) screen(s *Sample, r sampleRule) *Sample {
 	context, err := json.Marshal(s)
 	switch {
 	case err != nil:
-		return s.stub(rehearsals.ReasonUnreadable)
+		return s.stub(rehearsalapi.ReasonUnreadable)
 	case int64(len(s.Body)) > r.maxBody:
-		return s.stub(rehearsals.ReasonTooLarge)
+		return s.stub(rehearsalapi.ReasonTooLarge)
 	case l.cfg.Secrets.In(context) || l.hidesBody(s.Body, r.redact):
-		return s.stub(rehearsals.ReasonRedacted)
+		return s.stub(rehearsalapi.ReasonRedacted)
 	case len(r.redact) > 0 && needsRedaction(s.namedValues(), r.redact):
-		return s.stub(rehearsals.ReasonRedacted)
+		return s.stub(rehearsalapi.ReasonRedacted)
 	}
 	return s
 }

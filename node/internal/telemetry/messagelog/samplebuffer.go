@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -111,7 +111,7 @@ func (b *SampleBuffer) Add(s *Sample) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if s.Reason == "" && (int64(len(s.Body)) > b.rule.maxBody || context > min(minContextLimit, b.rule.bytes/4)) {
-		s.Reason = rehearsals.ReasonTooLarge
+		s.Reason = rehearsalapi.ReasonTooLarge
 	}
 	if s.Reason != "" {
 		s = s.stub(s.Reason)

@@ -8,7 +8,7 @@ import (
 	protocol "github.com/mholt/acmez/v3/acme"
 
 	"signalbox.internal/node/api/failure"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 )
 
 // login returns the definition's account, and registers it if necessary.
@@ -45,7 +45,7 @@ func (a *attempt) register(ctx context.Context, login protocol.Account) (protoco
 		}
 		key = strings.NewReplacer("+", "-", "/", "_", "=", "").Replace(strings.TrimSpace(key))
 		if err := login.SetExternalAccountBinding(ctx, a.client, protocol.EAB{KeyID: rules.EABKeyID, MACKey: key}); err != nil {
-			return login, failure.New(fmt.Sprintf("use eab_key: %v", err), cause(renewals.CauseAccountRejected))
+			return login, failure.New(fmt.Sprintf("use eab_key: %v", err), cause(acmeapi.CauseAccountRejected))
 		}
 	}
 	login, err := a.client.NewAccount(ctx, login)

@@ -13,7 +13,7 @@ import (
 	protocol "github.com/mholt/acmez/v3/acme"
 
 	"signalbox.internal/node/api/failure"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -81,7 +81,7 @@ func (a *attempt) connect(ctx context.Context) (err error) {
 		return fmt.Errorf("%s responded with status %d", url, response.StatusCode)
 	}
 	if json.NewDecoder(response.Body).Decode(&directory) != nil || directory.NewOrder == "" {
-		return failure.New(fmt.Sprintf("%s is not an ACME directory (status %d)", url, response.StatusCode), cause(renewals.CauseBadDirectory))
+		return failure.New(fmt.Sprintf("%s is not an ACME directory (status %d)", url, response.StatusCode), cause(acmeapi.CauseBadDirectory))
 	}
 	a.Terms = directory.Meta.TermsOfService
 	return nil
@@ -153,7 +153,7 @@ func (a *attempt) begin(ctx context.Context) error {
 	if current := a.m.cfg.Port.Current(a.id); a.Certificate.Chain == "" && a.def.S.Key.IsZero() && current != nil {
 		a.retain(current)
 	}
-	return a.report(ctx, renewals.StepConnecting, nil)
+	return a.report(ctx, acmeapi.StepConnecting, nil)
 }
 
 // retain stores a working certificate that the definition no longer has, so that it survives restarts.

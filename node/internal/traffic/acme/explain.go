@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/api/failure"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -51,21 +51,21 @@ func (e *validationError) port() string {
 
 func (e *validationError) code() string {
 	if e.problem == nil {
-		return renewals.CauseNoChallenge
+		return acmeapi.CauseNoChallenge
 	}
 	switch e.problem.Type {
 	case protocol.ProblemTypeDNS:
-		return renewals.CauseHostUnknown
+		return acmeapi.CauseHostUnknown
 	case protocol.ProblemTypeCAA:
-		return renewals.CauseHostRejected
+		return acmeapi.CauseHostRejected
 	case protocol.ProblemTypeConnection:
-		return renewals.CauseHostUnreachable
+		return acmeapi.CauseHostUnreachable
 	}
 	// For TLS-ALPN-01, Pebble reports a closed port with the type unauthorized.
 	if strings.HasPrefix(e.problem.Detail, "Failed to connect") {
-		return renewals.CauseHostUnreachable
+		return acmeapi.CauseHostUnreachable
 	}
-	return renewals.CauseWrongServer
+	return acmeapi.CauseWrongServer
 }
 
 // validationErrors has one error for each challenge type that was tried.
@@ -106,19 +106,19 @@ func explain(err error, t *transport) (notice *base.Notice, rejected bool) {
 	_, isAccount := errors.AsType[*accountError](err)
 	switch {
 	case t.throttled || problem.Type == protocol.ProblemTypeRateLimited:
-		notice.Cause = cause(renewals.CauseThrottled)
+		notice.Cause = cause(acmeapi.CauseThrottled)
 	case t.status >= http.StatusInternalServerError:
 		notice.Cause = cause(base.CauseServerError)
 		return notice, false
 	case !isProblem:
-		notice.Cause = cmp.Or(failure.Classify(err), cause(renewals.CauseOrderFailed))
+		notice.Cause = cmp.Or(failure.Classify(err), cause(acmeapi.CauseOrderFailed))
 		return notice, t.status != 0
 	case isAccount || problem.Type == protocol.ProblemTypeUserActionRequired:
-		notice.Cause = cause(renewals.CauseAccountRejected)
+		notice.Cause = cause(acmeapi.CauseAccountRejected)
 	case isAboutHost(problem):
-		notice.Cause = cause(renewals.CauseHostRejected)
+		notice.Cause = cause(acmeapi.CauseHostRejected)
 	default:
-		notice.Cause = cause(renewals.CauseOrderFailed)
+		notice.Cause = cause(acmeapi.CauseOrderFailed)
 	}
 	return notice, true
 }

@@ -8,7 +8,7 @@ import (
 
 	protocol "github.com/mholt/acmez/v3/acme"
 
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 )
 
 // challengeTypes returns the types to try, starting with the one that succeeded last.
@@ -108,7 +108,7 @@ func (a *attempt) validate(ctx context.Context, login protocol.Account, order pr
 	if len(open) == 0 {
 		return nil
 	}
-	if err := a.report(ctx, renewals.StepValidating, open); err != nil {
+	if err := a.report(ctx, acmeapi.StepValidating, open); err != nil {
 		return err
 	}
 	for i, authz := range pending { // one at a time, so that a closed port costs one failed validation
@@ -131,7 +131,7 @@ func (a *attempt) validate(ctx context.Context, login protocol.Account, order pr
 
 // finalize has the CA issue a certificate for a new key.
 func (a *attempt) finalize(ctx context.Context, login protocol.Account, order protocol.Order) error {
-	if err := a.report(ctx, renewals.StepIssuing, nil); err != nil {
+	if err := a.report(ctx, acmeapi.StepIssuing, nil); err != nil {
 		return err
 	}
 	key, keyText, err := newKey()

@@ -18,7 +18,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/traffic/acme/acmetest"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 	"signalbox.internal/odb"
 )
 
@@ -94,10 +94,10 @@ func testFailures(t *testing.T) {
 	foreign := testkit.Issue(t, nil, testkit.Wanted{Hosts: []string{"localhost"}})
 	inject := func(fault acmetest.Fault) func(*site) { return func(s *site) { s.ca.Inject(fault) } }
 	for code, provoke := range map[string]func(*site){
-		renewals.CauseHostRejected: inject(failAt(acmetest.NewOrderPath, 400, "rejectedIdentifier", "")),
-		base.CauseServerError:      inject(failAt(acmetest.DirectoryPath, 500, "serverInternal", "")),
-		renewals.CauseBadDirectory: inject(func(w http.ResponseWriter, _ *http.Request, _ http.Handler) { fmt.Fprint(w, "<html>") }),
-		renewals.CauseBadCertificate: inject(func(w http.ResponseWriter, r *http.Request, pebble http.Handler) {
+		acmeapi.CauseHostRejected: inject(failAt(acmetest.NewOrderPath, 400, "rejectedIdentifier", "")),
+		base.CauseServerError:     inject(failAt(acmetest.DirectoryPath, 500, "serverInternal", "")),
+		acmeapi.CauseBadDirectory: inject(func(w http.ResponseWriter, _ *http.Request, _ http.Handler) { fmt.Fprint(w, "<html>") }),
+		acmeapi.CauseBadCertificate: inject(func(w http.ResponseWriter, r *http.Request, pebble http.Handler) {
 			if !strings.HasPrefix(r.URL.Path, "/certZ/") {
 				pebble.ServeHTTP(w, r)
 				return
@@ -105,15 +105,15 @@ func testFailures(t *testing.T) {
 			w.Header().Set("Content-Type", "application/pem-certificate-chain")
 			fmt.Fprint(w, foreign.Cert)
 		}),
-		renewals.CauseWrongServer: func(s *site) {
+		acmeapi.CauseWrongServer: func(s *site) {
 			other := httptest.NewServer(http.NotFoundHandler())
 			s.Cleanup(other.Close)
 			s.router.Route(other.Listener.Addr().String())
 		},
-		renewals.CauseHostUnreachable: func(s *site) { s.router.Route() },
-		base.CauseConnectionRefused:   func(s *site) { s.define(object{"directory": "https://127.0.0.1:1/dir"}) },
-		base.CauseAddressBlocked:      func(s *site) { s.define(object{"allow": []string{}}) },
-		base.CauseTLSUntrusted:        func(s *site) { s.define(object{"tls": object{"ca": foreign.Cert}}) },
+		acmeapi.CauseHostUnreachable: func(s *site) { s.router.Route() },
+		base.CauseConnectionRefused:  func(s *site) { s.define(object{"directory": "https://127.0.0.1:1/dir"}) },
+		base.CauseAddressBlocked:     func(s *site) { s.define(object{"allow": []string{}}) },
+		base.CauseTLSUntrusted:       func(s *site) { s.define(object{"tls": object{"ca": foreign.Cert}}) },
 	} {
 		t.Run(code, func(t *testing.T) {
 			t.Parallel()
@@ -140,7 +140,7 @@ func testThrottle(t *testing.T) {
 	s := newSite(t, acmetest.Config{})
 	s.ca.Inject(failAt(acmetest.NewOrderPath, 429, "rateLimited", "7200"))
 	s.define(nil)
-	if r := s.awaitFailure(renewals.CauseThrottled); !r.Throttled || time.Until(r.RetryAt).Round(time.Minute) != 2*time.Hour {
+	if r := s.awaitFailure(acmeapi.CauseThrottled); !r.Throttled || time.Until(r.RetryAt).Round(time.Minute) != 2*time.Hour {
 		t.Errorf("got %+v, want a pause of 2 hours", r)
 	}
 	s.restart()
@@ -149,7 +149,7 @@ func testThrottle(t *testing.T) {
 		t.Errorf("Renew returned %v, want a conflict", err)
 	}
 	s.awaitIdle()
-	s.awaitFailure(renewals.CauseThrottled)
+	s.awaitFailure(acmeapi.CauseThrottled)
 	s.wantRequests(acmetest.NewOrderPath, 1)
 }
 
@@ -197,7 +197,7 @@ func testChanges(t *testing.T) {
 	serial := s.active()
 	s.ca.Inject(failAt(acmetest.NewOrderPath, 400, "rejectedIdentifier", ""))
 	s.define(object{"hosts": []string{"localhost", "127.0.0.2"}})
-	s.awaitFailure(renewals.CauseHostRejected)
+	s.awaitFailure(acmeapi.CauseHostRejected)
 	if got := s.served("localhost", s.ca.Roots()); got != serial {
 		t.Errorf("serves %s, want %s", got, serial)
 	}
@@ -234,7 +234,7 @@ func testUpload(t *testing.T) {
 	s.ca.Inject(failAt(acmetest.NewAccountPath, 400, "invalidContact", ""))
 	s.define(nil)
 	s.served("localhost", roots)
-	s.awaitFailure(renewals.CauseAccountRejected)
+	s.awaitFailure(acmeapi.CauseAccountRejected)
 	s.restart()
 	s.served("localhost", roots)
 	s.ca.Inject(nil)
@@ -250,7 +250,7 @@ func testPause(t *testing.T) {
 	s.pause = &odb.Pause{Since: time.Now()}
 	s.define(nil)
 	s.awaitIdle()
-	if r := s.await(renewals.StatePaused); r.Problem == nil {
+	if r := s.await(acmeapi.StatePaused); r.Problem == nil {
 		t.Error("the order that cannot start is not reported")
 	}
 	if _, err := s.manager.Renew(t.Context(), s.name); odb.KindOf(err) != odb.Conflict {
@@ -272,7 +272,7 @@ func testClock(t *testing.T) {
 		s.active()
 		s.restart() // the node forgets the CA's time
 		s.awaitIdle()
-		if r := s.await(renewals.StateActive); (time.Until(r.RenewAt) - 60*24*time.Hour).Abs() > 48*time.Hour {
+		if r := s.await(acmeapi.StateActive); (time.Until(r.RenewAt) - 60*24*time.Hour).Abs() > 48*time.Hour {
 			t.Errorf("skew %s: renews at %s, want in 60 days", skew, r.RenewAt)
 		}
 		testkit.Eventually(t, "the node knows the CA's time", func() bool { return time.Until(s.manager.now(s.id)).Abs() < time.Minute })
@@ -284,7 +284,7 @@ func testExternalAccount(t *testing.T) {
 	key := strings.Repeat("k-_0", 11)
 	s := newSite(t, acmetest.Config{EAB: map[string]string{"customer": key}})
 	s.define(nil)
-	s.awaitFailure(renewals.CauseAccountRejected)
+	s.awaitFailure(acmeapi.CauseAccountRejected)
 	s.define(object{"eab_key_id": "customer", "eab_key": key})
 	s.active()
 }
@@ -301,7 +301,7 @@ func testRenewalInformation(t *testing.T) {
 		fmt.Fprint(w, `{"suggestedWindow":{"start":"2020-01-01T00:00:00Z","end":"2020-01-02T00:00:00Z"}}`)
 	})
 	s.define(nil)
-	if r := s.await(renewals.StateActive); time.Until(r.RenewAt).Round(time.Minute) != time.Hour {
+	if r := s.await(acmeapi.StateActive); time.Until(r.RenewAt).Round(time.Minute) != time.Hour {
 		t.Errorf("renews at %s, want in an hour", r.RenewAt)
 	}
 }

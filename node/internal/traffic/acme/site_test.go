@@ -23,11 +23,11 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/lb/front"
 	"signalbox.internal/node/internal/platform/certificates"
-	"signalbox.internal/node/internal/platform/record"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/traffic/acme/acmetest"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -169,7 +169,7 @@ func (s *site) apply() {
 	}
 }
 
-func (s *site) await(state string) (r renewals.Renewal) {
+func (s *site) await(state string) (r acmeapi.Renewal) {
 	s.Helper()
 	testkit.Succeeds(s, func() error {
 		if r = s.manager.Renewals()[0]; r.State != state {
@@ -180,9 +180,9 @@ func (s *site) await(state string) (r renewals.Renewal) {
 	return r
 }
 
-func (s *site) awaitFailure(code string) renewals.Renewal {
+func (s *site) awaitFailure(code string) acmeapi.Renewal {
 	s.Helper()
-	r := s.await(renewals.StateFailed)
+	r := s.await(acmeapi.StateFailed)
 	if !r.Problem.Cause.Is(code) {
 		s.Fatalf("the cause of %q is %+v, want %s", r.Problem.Text, r.Problem.Cause, code)
 	}
@@ -214,7 +214,7 @@ func (s *site) served(host string, roots *x509.CertPool) string {
 // active waits for the order, and returns the serial number that is served for localhost.
 func (s *site) active() string {
 	s.Helper()
-	s.await(renewals.StateActive)
+	s.await(acmeapi.StateActive)
 	return s.served("localhost", s.ca.Roots())
 }
 
@@ -229,7 +229,7 @@ func (s *site) getPlain(path string) (status int, body string) {
 }
 
 func (s *site) stored() []odb.CursorEntry {
-	entries, err := record.ACMEState.Page(s.Context(), s.store.Cursors, "", 10)
+	entries, err := smallstate.ACMEState.Page(s.Context(), s.store.Cursors, "", 10)
 	check(s, err)
 	return entries
 }

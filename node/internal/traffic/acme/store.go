@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/certificates"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -60,7 +60,7 @@ func (m *Manager) read(ctx context.Context) error {
 	defer m.reading.Unlock()
 	states := map[string]*state{}
 	for after := ""; ; {
-		page, err := record.ACMEState.Page(ctx, m.cfg.Cursors, after, pageSize)
+		page, err := smallstate.ACMEState.Page(ctx, m.cfg.Cursors, after, pageSize)
 		if err != nil {
 			return err
 		}
@@ -117,8 +117,8 @@ type entry struct {
 	fence odb.Lease
 }
 
-func (e *entry) record() record.Record[state] {
-	return record.Record[state]{Cursor: record.ACMEState, Key: e.id}
+func (e *entry) record() smallstate.Record[state] {
+	return smallstate.Record[state]{Cursor: smallstate.ACMEState, Key: e.id}
 }
 
 // save stores the state, and returns when the reachable nodes have activated it. The error is [errNotStored].
@@ -133,11 +133,11 @@ func (e *entry) save(ctx context.Context) error {
 // withEntry calls work while it holds and renews a definition's lease. The error is Conflict if another node
 // holds the lease, or if snap is outdated, so that no node acts on settings that were replaced.
 func (m *Manager) withEntry(ctx context.Context, snap *odb.Snapshot, id string, work func(context.Context, *entry) error) error {
-	lock := record.Lock{Lease: record.ACMELease.For(id), Store: m.cfg.Store, TTL: ticksPerLease * m.cfg.Tick, Node: m.cfg.Node}
+	lock := smallstate.Lock{Lease: smallstate.ACMELease.For(id), Store: m.cfg.Store, TTL: ticksPerLease * m.cfg.Tick, Node: m.cfg.Node}
 	if held, err := lock.Lease.Read(ctx, m.cfg.Store); err == nil && held.Left > 0 { // cheaper than a rejected write
 		return odb.Errorf(odb.Conflict, "update certificate", "", "a node is contacting the CA; try again shortly")
 	}
-	return record.WithLock(ctx, lock, func(fence odb.Lease) error {
+	return smallstate.WithLock(ctx, lock, func(fence odb.Lease) error {
 		ctx, cancel := context.WithCancel(ctx)
 		var renewing sync.WaitGroup
 		defer renewing.Wait()
@@ -184,6 +184,6 @@ func (m *Manager) remove(ctx context.Context, id string) error {
 	}
 	return m.withEntry(ctx, snap, id, func(ctx context.Context, e *entry) error {
 		defer m.announce(ctx)
-		return record.ACMEState.Write(ctx, m.cfg.Cursors, e.fence, odb.CursorEntry{Key: id})
+		return smallstate.ACMEState.Write(ctx, m.cfg.Cursors, e.fence, odb.CursorEntry{Key: id})
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api/failure"
-	"signalbox.internal/node/wire/renewals"
+	"signalbox.internal/node/wire/acmeapi"
 )
 
 const (
@@ -25,7 +25,7 @@ func verify(chain []byte, key string, hosts []string, now time.Time) (certificat
 		err = errors.Join(checkLeaf(pair.Leaf, hosts, now), checkChain(pair, now))
 	}
 	if err != nil {
-		return certificate{}, failure.New("the CA returned an unusable certificate: "+err.Error(), cause(renewals.CauseBadCertificate))
+		return certificate{}, failure.New("the CA returned an unusable certificate: "+err.Error(), cause(acmeapi.CauseBadCertificate))
 	}
 	return certificate{Chain: encodeChain(pair.Certificate), Key: key, Obtained: now, Until: pair.Leaf.NotAfter}, nil
 }

@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/payload/soap"
 	"signalbox.internal/node/internal/telemetry/messagelog"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
 // Samples retains successful inputs for rehearsals; [*messagelog.Log] implements it.
@@ -49,7 +49,7 @@ func (c *capture) setEnvelope(m *soap.Message) {
 	}
 	c.sample.Body, c.sample.Type, c.sample.Reason = m.Storable(), m.Version.ContentType(m.Action), ""
 	if c.sample.Body == nil { // it has attachments
-		c.sample.Reason = rehearsals.ReasonUnreadable
+		c.sample.Reason = rehearsalapi.ReasonUnreadable
 	}
 }
 
@@ -74,7 +74,7 @@ func (c *capture) Write(p []byte) (int, error) {
 	if s := &c.sample; s.Reason == "" && int64(len(s.Body)+len(p)) <= c.maxBody {
 		s.Body = append(s.Body, p...)
 	} else {
-		s.Body, s.Reason = nil, rehearsals.ReasonTooLarge
+		s.Body, s.Reason = nil, rehearsalapi.ReasonTooLarge
 	}
 	return len(p), nil
 }

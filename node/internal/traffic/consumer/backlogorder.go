@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 )
 
 // resumeWindow is how long the node that last consumed has precedence after a channel has started or changed.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )
@@ -32,7 +32,7 @@ func (c cursor) Load(ctx context.Context) (map[string][]byte, error) {
 	}
 	all := map[string][]byte{}
 	for after := ""; ; {
-		page, err := record.ChannelPosition.For(c.id).Page(ctx, c.store, after, cursorPageSize)
+		page, err := smallstate.ChannelPosition.For(c.id).Page(ctx, c.store, after, cursorPageSize)
 		if err != nil {
 			return nil, fmt.Errorf("load the channel's position: %w", err)
 		}
@@ -54,7 +54,7 @@ func (c cursor) Save(ctx context.Context, entries map[string][]byte) error {
 	}
 	fence, err := c.fence(ctx)
 	if err == nil {
-		err = record.ChannelPosition.For(c.id).Write(ctx, c.store, fence, list...)
+		err = smallstate.ChannelPosition.For(c.id).Write(ctx, c.store, fence, list...)
 	}
 	if err != nil {
 		return fmt.Errorf("save the channel's position: %w", err)
@@ -72,7 +72,7 @@ func heldFence(held *lease.Held) func(context.Context) (odb.Lease, error) {
 // the background.
 type onDemandLease struct {
 	m        *Manager
-	declared record.Lease
+	declared smallstate.Lease
 
 	mu        sync.Mutex
 	lease     odb.Lease // zero until it is first taken

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -93,7 +93,7 @@ func (cr *channelRunner) watchArrivals(ctx context.Context) {
 // syncLastArrival reads from the ODB when any node last received a message. It overwrites that time if this
 // node's last arrival is later by more than arrivalResolution.
 func (cr *channelRunner) syncLastArrival(ctx context.Context) error {
-	cfg, a, arrival := &cr.m.cfg, &cr.arrivals, record.LastArrival.For(cr.channel.ID)
+	cfg, a, arrival := &cr.m.cfg, &cr.arrivals, smallstate.LastArrival.For(cr.channel.ID)
 	if cfg.Cursors == nil {
 		a.stored.nanos.Store(a.local.nanos.Load())
 		return nil
@@ -111,8 +111,8 @@ func (cr *channelRunner) syncLastArrival(ctx context.Context) error {
 	if !cr.hasUnsyncedArrival() {
 		return nil
 	}
-	lock := record.Lock{Lease: record.ArrivalLease.For(cr.channel.ID), Store: cfg.Leases, TTL: cancelGrace, Node: cfg.Node}
-	return record.WithLock(ctx, lock, func(fence odb.Lease) error {
+	lock := smallstate.Lock{Lease: smallstate.ArrivalLease.For(cr.channel.ID), Store: cfg.Leases, TTL: cancelGrace, Node: cfg.Node}
+	return smallstate.WithLock(ctx, lock, func(fence odb.Lease) error {
 		last := a.local.get()
 		err := arrival.Write(ctx, cfg.Cursors, fence, odb.CursorEntry{Key: lastArrivalKey, Value: []byte(last.Format(time.RFC3339Nano))})
 		if err == nil {

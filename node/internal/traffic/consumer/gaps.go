@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/odb/backoff"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/odb"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 )
 
 // Observation is a channel's status on this node, with the failure details from which the node's health is

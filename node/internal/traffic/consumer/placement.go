@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb/lease"
 )
 
@@ -55,7 +55,9 @@ func (cr *channelRunner) requiresSingleConsumer() bool {
 	return single
 }
 
-func (cr *channelRunner) channelLease() record.Lease { return record.ChannelLease.For(cr.channel.ID) }
+func (cr *channelRunner) channelLease() smallstate.Lease {
+	return smallstate.ChannelLease.For(cr.channel.ID)
+}
 
 // consumeInRole consumes in one of three roles: together with other nodes, as the only node, or as the winner
 // of an election. It returns when ctx is canceled, the role changes or dead letters pause the channel.

@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/lease"
 )

@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/telemetry/messagelog"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -37,16 +37,16 @@ func (p *processor) retainSample(ctx context.Context, verdict connector.Verdict)
 	var err error
 	switch {
 	case sizeOf(d) > buffer.MaxBody():
-		s.Reason = rehearsals.ReasonTooLarge
+		s.Reason = rehearsalapi.ReasonTooLarge
 	case p.isFile() && spec.Body == payload.None: // the source has not read it
-		s.Reason = rehearsals.ReasonUnreadable
+		s.Reason = rehearsalapi.ReasonUnreadable
 	default:
 		if s.Body, err = copyContent(ctx, d); err == nil {
 			s.Meta, err = json.Marshal(d.Meta)
 		}
 	}
 	if err != nil {
-		s.Reason = rehearsals.ReasonUnreadable
+		s.Reason = rehearsalapi.ReasonUnreadable
 	}
 	buffer.Add(s)
 }

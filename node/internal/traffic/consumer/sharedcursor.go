@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -20,7 +20,7 @@ const (
 // during an update.
 type sharedCursor struct {
 	cfg     *Config
-	cursor  record.Cursor
+	cursor  smallstate.Cursor
 	channel odb.Definition
 }
 
@@ -33,7 +33,7 @@ func (cr *channelRunner) sharedCursor() connector.SharedCursor {
 }
 
 func (m *Manager) cursorOf(channel odb.Definition) sharedCursor {
-	return sharedCursor{cfg: &m.cfg, cursor: record.ChannelPosition.For(channel.ID), channel: channel}
+	return sharedCursor{cfg: &m.cfg, cursor: smallstate.ChannelPosition.For(channel.ID), channel: channel}
 }
 
 // Get implements [connector.SharedCursor].
@@ -68,11 +68,11 @@ func (c sharedCursor) propose(ctx context.Context, key string, change func([]byt
 }
 
 func (c sharedCursor) updateWithLease(ctx context.Context, key string, change func([]byte) ([]byte, error)) error {
-	lock := record.Lock{
-		Lease: record.ChannelLease.For(c.channel.ID + "/" + key), Store: c.cfg.Leases, TTL: entryLeaseTTL,
+	lock := smallstate.Lock{
+		Lease: smallstate.ChannelLease.For(c.channel.ID + "/" + key), Store: c.cfg.Leases, TTL: entryLeaseTTL,
 		Node: c.cfg.Node, ReleaseTimeout: cancelGrace,
 	}
-	return record.WithLock(ctx, lock, func(fence odb.Lease) error {
+	return smallstate.WithLock(ctx, lock, func(fence odb.Lease) error {
 		value, changed, err := c.propose(ctx, key, change)
 		if err != nil || !changed {
 			return err

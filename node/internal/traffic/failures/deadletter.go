@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/connector/readings"
+	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"

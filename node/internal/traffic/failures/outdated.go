@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -23,7 +23,7 @@ const uncheckedWarning = "a node with an earlier release has resent it, so no ou
 // overwriteWarning is returned by a dry run if a resend would not hold back outdated records.
 const overwriteWarning = "later input has written records; a resend can overwrite newer values"
 
-// markHeld gives a rejection the code [todo.CodeHeldBack] if the service has held back records. Such messages then form
+// markHeld gives a rejection the code [todoapi.CodeHeldBack] if the service has held back records. Such messages then form
 // their own failure group.
 func markHeld(found *resumable.Resend, e *trace.Exchange, err error) error {
 	if err == nil || !found.SkipOutdated || found.Outdated.Load() == 0 {
@@ -34,9 +34,9 @@ func markHeld(found *resumable.Resend, e *trace.Exchange, err error) error {
 		return err
 	}
 	if e != nil {
-		e.Fault.Code, e.Fault.Place = todo.CodeHeldBack, ""
+		e.Fault.Code, e.Fault.Place = todoapi.CodeHeldBack, ""
 	}
-	return service.Errorf(fault.Status, todo.CodeHeldBack, "%s", fault.Message)
+	return service.Errorf(fault.Status, todoapi.CodeHeldBack, "%s", fault.Message)
 }
 
 // reportOutdated adds what an integration has found out about the age of the records that it was resent.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // restoredWarning is returned by a dry run for a message that a resend holds back until the operator sends it anyway.
@@ -26,7 +26,7 @@ func (f *Manager) checkRestored(ctx context.Context, m api.Message, req actionRe
 		return nil, fmt.Errorf("cannot check whether it predates a restore; try again when the ODB is available: %w", err)
 	}
 	wasSentAnyway := slices.ContainsFunc(m.History, func(a api.MessageAttempt) bool { return a.Resend })
-	lacksProgress := m.Code == todo.CodeRestored && !wasSentAnyway
+	lacksProgress := m.Code == todoapi.CodeRestored && !wasSentAnyway
 	if !m.At.Before(restoredAt) && !lacksProgress {
 		return nil, nil
 	}

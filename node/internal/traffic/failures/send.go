@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
-	"signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -132,7 +132,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		}
 		if err != nil {
 			r.callErr = service.AsError(err).Fault()
-			out.Held = out.Held || r.callErr.Code == todo.CodeHeldBack
+			out.Held = out.Held || r.callErr.Code == todoapi.CodeHeldBack
 		}
 		return reply, err
 	}

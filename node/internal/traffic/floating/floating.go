@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
@@ -90,7 +90,7 @@ func New(cfg Config) *Floating {
 		timing: timingOf(cfg.Network), started: time.Now(), vacantSince: time.Now(), left: make(chan struct{}),
 	}
 	f.elector = lease.New(lease.Config{
-		Store: cfg.Leases, Name: record.FloatingLease.Name(), Holder: cfg.Node, TTL: f.timing.leaseTTL, Alone: f.isSingleNode, Succeeds: true, Log: cmp.Or(cfg.Log, slog.Default()),
+		Store: cfg.Leases, Name: smallstate.FloatingLease.Name(), Holder: cfg.Node, TTL: f.timing.leaseTTL, Alone: f.isSingleNode, Succeeds: true, Log: cmp.Or(cfg.Log, slog.Default()),
 		Wants: func(time.Duration) bool { return f.mayAcquire() }, Work: f.hold,
 	})
 	return f

@@ -39,9 +39,9 @@ type toolCall struct {
 
 // begin returns either a claim that has begun or the result of an earlier attempt. It waits for a running one until ctx
 // ends. After an error, the call must not run.
-func (t toolCall) begin(ctx context.Context, ledger Ledger) (*outcomes.Claim, outcomes.Result, error) {
+func (t toolCall) begin(ctx context.Context, store Outcomes) (*outcomes.Claim, outcomes.Result, error) {
 	for attempt := 0; ; attempt++ {
-		claim, result, err := t.tryToBegin(ctx, ledger)
+		claim, result, err := t.tryToBegin(ctx, store)
 		if !errors.Is(err, errStillRunning) && odb.KindOf(err) != odb.Conflict {
 			if attempt > 0 && err != nil && ctx.Err() != nil {
 				err = errStillRunning
@@ -54,8 +54,8 @@ func (t toolCall) begin(ctx context.Context, ledger Ledger) (*outcomes.Claim, ou
 	}
 }
 
-func (t toolCall) tryToBegin(ctx context.Context, ledger Ledger) (_ *outcomes.Claim, none outcomes.Result, _ error) {
-	claim, err := ledger.ReadClaim(ctx, t.call.RequestID())
+func (t toolCall) tryToBegin(ctx context.Context, store Outcomes) (_ *outcomes.Claim, none outcomes.Result, _ error) {
+	claim, err := store.ReadClaim(ctx, t.call.RequestID())
 	if err != nil {
 		return nil, none, err
 	}

@@ -17,8 +17,8 @@ type Invoker interface {
 	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
 }
 
-// Ledger records the calls of tools that write; [*outcomes.Ledger] implements it.
-type Ledger interface {
+// Outcomes records the calls of tools that write; [*outcomes.Store] implements it.
+type Outcomes interface {
 	ReadClaim(ctx context.Context, key string) (*outcomes.Claim, error)
 }
 
@@ -38,7 +38,7 @@ func (cfg *Config) callOnce(ctx context.Context, t *Tool, call toolCall) outcome
 		waiting, cancel = context.WithDeadline(ctx, c.Deadline)
 		defer cancel()
 	}
-	claim, earlier, err := call.begin(waiting, cfg.Ledger)
+	claim, earlier, err := call.begin(waiting, cfg.Outcomes)
 	switch {
 	case err != nil:
 		return notStarted(err)

@@ -19,7 +19,7 @@ import (
 type Config struct {
 	Invoker  Invoker
 	Services Services
-	Ledger   Ledger
+	Outcomes Outcomes
 	Runs     Runs
 	Version  string // of the node
 }

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -53,7 +53,7 @@ func (s *Source) listProcessed(ctx context.Context, l *listing, shared bool) (li
 	for _, f := range files {
 		sample := Sample{ID: f.Name, Time: f.Modified, list: l, processed: &processedFile{Info: f, cid: trace.NewCID()}}
 		if f.Size > maxFileBytes {
-			sample.Reason = rehearsals.ReasonTooLarge
+			sample.Reason = rehearsalapi.ReasonTooLarge
 		} else if total += f.Size; total > maxTotalBytes {
 			break
 		}
@@ -87,11 +87,11 @@ func (s *Source) redeliverProcessed(ctx context.Context, sample Sample, spec *od
 	f.digest.CompareAndSwap(nil, &digest)
 	switch {
 	case len(body) > maxFileBytes:
-		return nil, &Error{Reason: rehearsals.ReasonTooLarge}
+		return nil, &Error{Reason: rehearsalapi.ReasonTooLarge}
 	case *f.digest.Load() != digest:
-		return nil, &Error{Reason: rehearsals.ReasonUnreadable, Detail: "the file was changed during the rehearsal"}
+		return nil, &Error{Reason: rehearsalapi.ReasonUnreadable, Detail: "the file was changed during the rehearsal"}
 	case s.cfg.Messages.HidesBody(current.ID, body):
-		return nil, &Error{Reason: rehearsals.ReasonRedacted}
+		return nil, &Error{Reason: rehearsalapi.ReasonRedacted}
 	}
 	return file.Redelivery(ctx, spec, f.Info, body)
 }

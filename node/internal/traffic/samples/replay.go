@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -33,7 +33,7 @@ func (s *Source) Replay(ctx context.Context, sample Sample, v Version, services 
 	}
 	d, spec := sample.list.channel, v.Spec
 	if sample.transport() != spec.Transport {
-		return &Error{Reason: rehearsals.ReasonSetting, Detail: "transport"}
+		return &Error{Reason: rehearsalapi.ReasonSetting, Detail: "transport"}
 	}
 	d.S = spec
 	if spec.Transport == odb.TransportHTTP {

@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
@@ -90,7 +90,7 @@ func ReasonOf(err error) string {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Reason
 	}
-	return rehearsals.ReasonUnreadable
+	return rehearsalapi.ReasonUnreadable
 }
 
 // List returns this node's samples of a channel of the active configuration, newest first. If there are none,
@@ -106,18 +106,18 @@ func (s *Source) List(ctx context.Context, name string, shared bool, p content.P
 	d, found := s.findChannel(name)
 	switch {
 	case !found:
-		return nil, rehearsals.ReasonNoSamples, nil
+		return nil, rehearsalapi.ReasonNoSamples, nil
 	case s.cfg.Messages.ContentRule(name).Hidden:
-		return nil, rehearsals.ReasonNoContent, nil
+		return nil, rehearsalapi.ReasonNoContent, nil
 	case messagelog.HasProcessedFiles(d.S):
 		list, err = s.listProcessed(ctx, &listing{channel: d}, shared)
 	case d.S.Messages.Samples == 0:
-		return nil, rehearsals.ReasonSamplesOff, nil
+		return nil, rehearsalapi.ReasonSamplesOff, nil
 	default:
 		list, err = s.listRetained(ctx, &listing{channel: d}, p)
 	}
 	if err == nil && len(list) == 0 {
-		reason = rehearsals.ReasonNoSamples
+		reason = rehearsalapi.ReasonNoSamples
 	}
 	return list, reason, err
 }

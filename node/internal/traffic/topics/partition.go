@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/lease"
@@ -40,11 +40,11 @@ func (m *Manager) useLongLeases() bool {
 }
 
 // leaseOf returns the lease of a source's partition. That of partition 0 is also used by releases without partitions.
-func leaseOf(sourceID string, index int) record.Lease {
+func leaseOf(sourceID string, index int) smallstate.Lease {
 	if index == 0 {
-		return record.QueueLease.For(sourceID)
+		return smallstate.QueueLease.For(sourceID)
 	}
-	return record.QueueLease.For(sourceID + "/" + strconv.Itoa(index))
+	return smallstate.QueueLease.For(sourceID + "/" + strconv.Itoa(index))
 }
 
 // partition is the part of a source's keys that one lease covers. It competes for that lease

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -190,17 +190,17 @@ func (m *Manager) readWindow(ctx context.Context, queues []string, wanted int) (
 }
 
 // pullLock serializes the pulls of a client.
-func (m *Manager) pullLock(c *Client) record.Lock {
+func (m *Manager) pullLock(c *Client) smallstate.Lock {
 	retry := func(ctx context.Context, conflict error) error {
 		if !pause(ctx) {
 			return errors.Join(conflict, ctx.Err())
 		}
 		return nil
 	}
-	return record.Lock{Lease: record.PullLease.For(c.ID), Store: m.cfg.Leases, TTL: pullLeaseTTL, Retry: retry, MaxWait: pullLeaseTTL + time.Second}
+	return smallstate.Lock{Lease: smallstate.PullLease.For(c.ID), Store: m.cfg.Leases, TTL: pullLeaseTTL, Retry: retry, MaxWait: pullLeaseTTL + time.Second}
 }
 
-func (m *Manager) unlockClient(ctx context.Context, lock record.Lock, held odb.Lease) {
+func (m *Manager) unlockClient(ctx context.Context, lock smallstate.Lock, held odb.Lease) {
 	lock.ReleaseTimeout = writeTimeout(ctx)
 	if err := lock.Release(ctx, held); err != nil {
 		m.log.WarnContext(ctx, "cannot release the lease of a pull; the next pull waits until it expires", "lease", held.Name, "error", err)

@@ -799,7 +799,7 @@
     - code: workflow.unsettled
       meaning: The run was closed although the step may have happened.
 - title: Samples of integrations
-  intro: The [builder](../guides/mapper.md) reports these codes when it analyzes a sample.
+  intro: The [builder](../guides/builder.md) reports these codes when it analyzes a sample.
   codes:
     - code: ambiguous_column
       meaning: The columns have different notations, and this one does not show its own. Set its `read` in `source.fields`.

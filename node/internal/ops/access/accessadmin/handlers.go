@@ -6,8 +6,8 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
-	"signalbox.internal/node/wire/accounts"
-	"signalbox.internal/node/wire/signin"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // Handlers has what the operations need.
@@ -20,33 +20,33 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(signin.Me, h.me),
-		endpoint.Handle(signin.SignIn, h.signIn),
-		endpoint.Handle(signin.RenewSignIn, h.renew),
-		endpoint.Handle(signin.SignOut, h.signOut),
-		endpoint.Handle(signin.Claim, h.claimCluster),
-		endpoint.Handle(signin.NewClaimCode, h.newClaimCode),
-		endpoint.Handle(signin.ChangePassword, h.changePassword),
-		endpoint.Handle(signin.ListIdentityProviders, h.listIdentityProviders),
-		endpoint.Handle(signin.StartOIDC, h.startOIDC),
-		endpoint.Handle(signin.FinishOIDC, h.finishOIDC),
-		endpoint.Handle(signin.TestSignIn, h.testSignIn),
-		endpoint.Handle(signin.ShowSecondFactor, h.showSecondFactor),
-		endpoint.Handle(signin.StartEnrollment, h.startEnrollment),
-		endpoint.Handle(signin.EnableSecondFactor, h.enableSecondFactor),
-		endpoint.Handle(signin.DisableSecondFactor, h.disableSecondFactor),
+		endpoint.Handle(signinapi.Me, h.me),
+		endpoint.Handle(signinapi.SignIn, h.signIn),
+		endpoint.Handle(signinapi.RenewSignIn, h.renew),
+		endpoint.Handle(signinapi.SignOut, h.signOut),
+		endpoint.Handle(signinapi.Claim, h.claimCluster),
+		endpoint.Handle(signinapi.NewClaimCode, h.newClaimCode),
+		endpoint.Handle(signinapi.ChangePassword, h.changePassword),
+		endpoint.Handle(signinapi.ListIdentityProviders, h.listIdentityProviders),
+		endpoint.Handle(signinapi.StartOIDC, h.startOIDC),
+		endpoint.Handle(signinapi.FinishOIDC, h.finishOIDC),
+		endpoint.Handle(signinapi.TestSignIn, h.testSignIn),
+		endpoint.Handle(signinapi.ShowSecondFactor, h.showSecondFactor),
+		endpoint.Handle(signinapi.StartEnrollment, h.startEnrollment),
+		endpoint.Handle(signinapi.EnableSecondFactor, h.enableSecondFactor),
+		endpoint.Handle(signinapi.DisableSecondFactor, h.disableSecondFactor),
 
-		endpoint.Handle(accounts.ListAccounts, h.listAccounts),
-		endpoint.Handle(accounts.CreateAccount, h.createAccount),
-		endpoint.Handle(accounts.UpdateAccount, h.updateAccount),
-		endpoint.Handle(accounts.UnlockAccount, h.unlockAccount),
-		endpoint.Handle(accounts.DeleteAccount, h.deleteAccount),
-		endpoint.Handle(accounts.ListTokens, h.listTokens),
-		endpoint.Handle(accounts.CreateToken, h.createToken),
-		endpoint.Handle(accounts.DeleteToken, h.deleteToken),
-		endpoint.Handle(accounts.ShowAccountAccess, h.showAccountAccess),
-		endpoint.Handle(accounts.SignOutAccount, h.signOutAccount),
-		endpoint.Handle(accounts.RequireSecondFactor, h.requireSecondFactor),
-		endpoint.Handle(accounts.ResetSecondFactor, h.resetSecondFactor),
+		endpoint.Handle(accessapi.ListAccounts, h.listAccounts),
+		endpoint.Handle(accessapi.CreateAccount, h.createAccount),
+		endpoint.Handle(accessapi.UpdateAccount, h.updateAccount),
+		endpoint.Handle(accessapi.UnlockAccount, h.unlockAccount),
+		endpoint.Handle(accessapi.DeleteAccount, h.deleteAccount),
+		endpoint.Handle(accessapi.ListTokens, h.listTokens),
+		endpoint.Handle(accessapi.CreateToken, h.createToken),
+		endpoint.Handle(accessapi.DeleteToken, h.deleteToken),
+		endpoint.Handle(accessapi.ShowAccountAccess, h.showAccountAccess),
+		endpoint.Handle(accessapi.SignOutAccount, h.signOutAccount),
+		endpoint.Handle(accessapi.RequireSecondFactor, h.requireSecondFactor),
+		endpoint.Handle(accessapi.ResetSecondFactor, h.resetSecondFactor),
 	}
 }

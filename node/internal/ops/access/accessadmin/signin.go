@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/signin"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -74,7 +74,7 @@ func (h Handlers) renew(c *endpoint.Call, req wire.Body[api.RenewSignIn]) (api.M
 	return h.Access.Renew(c, in)
 }
 
-func (h Handlers) signOut(c *endpoint.Call, in signin.SignOutInput) (wire.None, error) {
+func (h Handlers) signOut(c *endpoint.Call, in signinapi.SignOutInput) (wire.None, error) {
 	return wire.None{}, h.Access.SignOut(c, in.Revoke)
 }
 

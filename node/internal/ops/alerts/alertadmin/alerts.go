@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/wire"
-	alertswire "signalbox.internal/node/wire/alerts"
+	"signalbox.internal/node/wire/alertapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,13 +36,13 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(alertswire.ListAlertRules, h.listRules),
-		endpoint.Handle(alertswire.ListAlerts, h.list),
-		endpoint.Handle(alertswire.AcknowledgeAlert, h.acknowledge),
-		endpoint.Handle(alertswire.MuteAlerts, h.mute),
-		endpoint.Handle(alertswire.UnmuteAlerts, h.unmute),
-		endpoint.Handle(alertswire.ListAlertEvents, h.listEvents),
-		endpoint.Handle(alertswire.TestNotifier, h.testNotifier),
+		endpoint.Handle(alertapi.ListAlertRules, h.listRules),
+		endpoint.Handle(alertapi.ListAlerts, h.list),
+		endpoint.Handle(alertapi.AcknowledgeAlert, h.acknowledge),
+		endpoint.Handle(alertapi.MuteAlerts, h.mute),
+		endpoint.Handle(alertapi.UnmuteAlerts, h.unmute),
+		endpoint.Handle(alertapi.ListAlertEvents, h.listEvents),
+		endpoint.Handle(alertapi.TestNotifier, h.testNotifier),
 	}
 }
 
@@ -99,7 +99,7 @@ func (h Handlers) unmute(c *endpoint.Call, in wire.ID) (wire.None, error) {
 	return wire.None{}, nil
 }
 
-func (h Handlers) listEvents(c *endpoint.Call, in alertswire.ListAlertEventsInput) (api.AlertEvents, error) {
+func (h Handlers) listEvents(c *endpoint.Call, in alertapi.ListAlertEventsInput) (api.AlertEvents, error) {
 	return h.Alerts.Events(c.Context(), in.Incident, in.After, int(in.Limit)), nil
 }
 

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/backups"
+	"signalbox.internal/node/wire/backupapi"
 )
 
 // Backups creates and verifies backups of the cluster.
@@ -35,13 +35,13 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(backups.Backup, h.backup),
-		endpoint.Handle(backups.InspectBackup, h.inspect),
-		endpoint.Handle(backups.ListBackupSchedules, h.listSchedules),
-		endpoint.Handle(backups.RunBackup, h.run),
-		endpoint.Handle(backups.ResumeBackup, h.resume),
-		endpoint.Handle(backups.ListBackupFiles, h.listFiles),
-		endpoint.Handle(backups.DownloadBackup, h.download),
+		endpoint.Handle(backupapi.Backup, h.backup),
+		endpoint.Handle(backupapi.InspectBackup, h.inspect),
+		endpoint.Handle(backupapi.ListBackupSchedules, h.listSchedules),
+		endpoint.Handle(backupapi.RunBackup, h.run),
+		endpoint.Handle(backupapi.ResumeBackup, h.resume),
+		endpoint.Handle(backupapi.ListBackupFiles, h.listFiles),
+		endpoint.Handle(backupapi.DownloadBackup, h.download),
 	}
 }
 
@@ -94,7 +94,7 @@ func (s backupStream) Write(b []byte) (int, error) {
 	return s.c.WriteChunk(b) // a stalled client must not hold the ODB's snapshot open
 }
 
-func (h Handlers) inspect(c *endpoint.Call, in backups.InspectBackupInput) (api.InspectedBackup, error) {
+func (h Handlers) inspect(c *endpoint.Call, in backupapi.InspectBackupInput) (api.InspectedBackup, error) {
 	passphrase, err := url.PathUnescape(in.Passphrase)
 	if err != nil || passphrase == "" {
 		return api.InspectedBackup{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not percent-encoded", api.PassphraseHeader)

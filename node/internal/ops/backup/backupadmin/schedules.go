@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/backups"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
@@ -56,7 +56,7 @@ func (h Handlers) listFiles(c *endpoint.Call, in wire.Name) (api.List[api.Backup
 
 // download withholds the last byte until the file is known to end there, so that a client
 // detects every failure by a short response.
-func (h Handlers) download(c *endpoint.Call, in backups.DownloadBackupInput) (wire.Raw, error) {
+func (h Handlers) download(c *endpoint.Call, in backupapi.DownloadBackupInput) (wire.Raw, error) {
 	return wire.Raw{}, h.Schedules.Read(c.Context(), schedule(c, in.Name), in.File, func(content io.Reader, size int64) error {
 		out := sizedStream{c, size}
 		sent, err := io.Copy(out, io.LimitReader(content, size-1))

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/definitions"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/odb"
 )
 
@@ -33,7 +33,7 @@ func (h Handlers) listKinds(c *endpoint.Call, _ wire.None) (api.List[api.Kind], 
 	return api.List[api.Kind]{Items: items}, nil
 }
 
-func (h Handlers) showKind(c *endpoint.Call, in definitions.ShowKindInput) (api.Kind, error) {
+func (h Handlers) showKind(c *endpoint.Call, in definitionapi.ShowKindInput) (api.Kind, error) {
 	k, ok := odb.KindNamed(in.Kind)
 	if !ok {
 		return api.Kind{}, odb.UnknownKind(in.Kind)
@@ -54,7 +54,7 @@ func (h Handlers) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (a
 }
 
 // listDefinitions answers one page.
-func (h Handlers) listDefinitions(c *endpoint.Call, in definitions.ListDefinitionsInput) (api.List[odb.Definition], error) {
+func (h Handlers) listDefinitions(c *endpoint.Call, in definitionapi.ListDefinitionsInput) (api.List[odb.Definition], error) {
 	sort, limit := cmp.Or(in.Sort, "name"), int(in.Limit)
 	order, err := sortedBy(sort)
 	if err != nil {
@@ -183,7 +183,7 @@ func inValue(value any, text string) bool {
 	return false
 }
 
-func (h Handlers) showDefinition(c *endpoint.Call, in definitions.Key) (odb.Definition, error) {
+func (h Handlers) showDefinition(c *endpoint.Call, in definitionapi.Key) (odb.Definition, error) {
 	_, def, err := c.Find(in.Kind, in.Name)
 	if err != nil {
 		return odb.Definition{}, err
@@ -193,7 +193,7 @@ func (h Handlers) showDefinition(c *endpoint.Call, in definitions.Key) (odb.Defi
 }
 
 // showReferences lists what refers to a definition, with the places.
-func (h Handlers) showReferences(c *endpoint.Call, in definitions.Key) (api.List[api.Reference], error) {
+func (h Handlers) showReferences(c *endpoint.Call, in definitionapi.Key) (api.List[api.Reference], error) {
 	snap, def, err := c.Find(in.Kind, in.Name)
 	if snap == nil {
 		return api.List[api.Reference]{}, err

@@ -4,7 +4,7 @@ package definitionadmin
 import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/wire/definitions"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 // Handlers has what the operations need.
@@ -15,15 +15,15 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(definitions.ListKinds, h.listKinds),
-		endpoint.Handle(definitions.ShowKind, h.showKind),
-		endpoint.Handle(definitions.ListDefinitions, h.listDefinitions).Before(endpoint.RequireKind),
-		endpoint.Handle(definitions.CreateDefinition, h.createDefinition),
-		endpoint.Handle(definitions.ShowDefinition, h.showDefinition),
-		endpoint.Handle(definitions.PutDefinition, h.putDefinition).Before(requireCondition),
-		endpoint.Handle(definitions.DeleteDefinition, h.deleteDefinition),
-		endpoint.Handle(definitions.RenameDefinition, h.renameDefinition).Before(requireCondition),
-		endpoint.Handle(definitions.ReviewSetting, h.reviewSetting),
-		endpoint.Handle(definitions.ListReferences, h.showReferences),
+		endpoint.Handle(definitionapi.ListKinds, h.listKinds),
+		endpoint.Handle(definitionapi.ShowKind, h.showKind),
+		endpoint.Handle(definitionapi.ListDefinitions, h.listDefinitions).Before(endpoint.RequireKind),
+		endpoint.Handle(definitionapi.CreateDefinition, h.createDefinition),
+		endpoint.Handle(definitionapi.ShowDefinition, h.showDefinition),
+		endpoint.Handle(definitionapi.PutDefinition, h.putDefinition).Before(requireCondition),
+		endpoint.Handle(definitionapi.DeleteDefinition, h.deleteDefinition),
+		endpoint.Handle(definitionapi.RenameDefinition, h.renameDefinition).Before(requireCondition),
+		endpoint.Handle(definitionapi.ReviewSetting, h.reviewSetting),
+		endpoint.Handle(definitionapi.ListReferences, h.showReferences),
 	}
 }

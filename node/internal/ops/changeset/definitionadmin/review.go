@@ -7,12 +7,12 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/storage/adoption"
-	"signalbox.internal/node/wire/definitions"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/odb"
 )
 
 // reviewSetting decides the setting for which the to-do list has a definition.
-func (h Handlers) reviewSetting(c *endpoint.Call, in definitions.ReviewSettingInput) (api.Written, error) {
+func (h Handlers) reviewSetting(c *endpoint.Call, in definitionapi.ReviewSettingInput) (api.Written, error) {
 	if err := changeset.MayChangeKind(c, in.Kind); err != nil {
 		return api.Written{}, err
 	}

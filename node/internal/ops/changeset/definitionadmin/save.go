@@ -13,12 +13,12 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/specwarnings"
-	"signalbox.internal/node/wire/definitions"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/odb"
 )
 
 // createDefinition makes a definition that must not exist.
-func (h Handlers) createDefinition(c *endpoint.Call, in definitions.CreateDefinitionInput) (api.Written, error) {
+func (h Handlers) createDefinition(c *endpoint.Call, in definitionapi.CreateDefinitionInput) (api.Written, error) {
 	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
 		return api.Written{}, err
@@ -28,7 +28,7 @@ func (h Handlers) createDefinition(c *endpoint.Call, in definitions.CreateDefini
 }
 
 // putDefinition replaces a definition, or creates one with If-None-Match: *.
-func (h Handlers) putDefinition(c *endpoint.Call, in definitions.PutDefinitionInput) (api.Written, error) {
+func (h Handlers) putDefinition(c *endpoint.Call, in definitionapi.PutDefinitionInput) (api.Written, error) {
 	cond, err := conditionOf(c)
 	if err != nil {
 		return api.Written{}, err
@@ -97,7 +97,7 @@ func (h Handlers) save(c *endpoint.Call, t target, spec json.RawMessage) (api.Wr
 }
 
 // renameDefinition gives a definition another name; what refers to it follows.
-func (h Handlers) renameDefinition(c *endpoint.Call, in definitions.RenameDefinitionInput) (api.Written, error) {
+func (h Handlers) renameDefinition(c *endpoint.Call, in definitionapi.RenameDefinitionInput) (api.Written, error) {
 	cond, err := conditionOf(c)
 	if err != nil {
 		return api.Written{}, err
@@ -151,7 +151,7 @@ func (h Handlers) basis(c *endpoint.Call, kind, name string, cond condition) (*o
 }
 
 // deleteDefinition deletes a definition that nothing refers to.
-func (h Handlers) deleteDefinition(c *endpoint.Call, in definitions.DeleteDefinitionInput) (api.Applied, error) {
+func (h Handlers) deleteDefinition(c *endpoint.Call, in definitionapi.DeleteDefinitionInput) (api.Applied, error) {
 	cond, err := conditionOf(c)
 	if err != nil {
 		return api.Applied{}, err

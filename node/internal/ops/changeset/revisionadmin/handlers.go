@@ -5,7 +5,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/promotion"
-	"signalbox.internal/node/wire/revisions"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 // Handlers has what the operations need.
@@ -23,10 +23,10 @@ type Keys interface {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(revisions.DefinitionHistory, h.definitionHistory).Before(endpoint.RequireKind),
-		endpoint.Handle(revisions.History, h.history),
-		endpoint.Handle(revisions.Diff, h.compare),
-		endpoint.Handle(revisions.State, h.state),
-		endpoint.Handle(revisions.Rollback, h.rollback),
+		endpoint.Handle(revisionapi.DefinitionHistory, h.definitionHistory).Before(endpoint.RequireKind),
+		endpoint.Handle(revisionapi.History, h.history),
+		endpoint.Handle(revisionapi.Diff, h.compare),
+		endpoint.Handle(revisionapi.State, h.state),
+		endpoint.Handle(revisionapi.Rollback, h.rollback),
 	}
 }

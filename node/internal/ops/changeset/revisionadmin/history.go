@@ -7,12 +7,12 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/wire/revisions"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
 // history lists revisions, newest first.
-func (h Handlers) history(c *endpoint.Call, in revisions.HistoryInput) (api.List[api.Revision], error) {
+func (h Handlers) history(c *endpoint.Call, in revisionapi.HistoryInput) (api.List[api.Revision], error) {
 	q := odb.HistoryQuery{Kind: in.Kind, Name: in.Name}
 	if q.Kind != "" {
 		if _, ok := odb.KindNamed(q.Kind); !ok {
@@ -35,7 +35,7 @@ func (h Handlers) history(c *endpoint.Call, in revisions.HistoryInput) (api.List
 
 // definitionHistory lists the revisions that touched one definition, with what
 // they changed in it, under whatever name it had then.
-func (h Handlers) definitionHistory(c *endpoint.Call, in revisions.DefinitionHistoryInput) (api.List[api.Revision], error) {
+func (h Handlers) definitionHistory(c *endpoint.Call, in revisionapi.DefinitionHistoryInput) (api.List[api.Revision], error) {
 	kind, name := in.Kind, odb.CleanName(in.Name)
 	found, next, err := readPage(c, odb.HistoryQuery{Kind: kind, Name: name}, in.Page, nil)
 	if err != nil {
@@ -69,7 +69,7 @@ func (h Handlers) definitionHistory(c *endpoint.Call, in revisions.DefinitionHis
 const maxRevisions = 999
 
 // readPage returns one page of the revisions that f selects (nil selects all), and the parameter before of the next page.
-func readPage(c *endpoint.Call, q odb.HistoryQuery, p revisions.Page, f *historyFilter) (page []odb.Revision, next string, err error) {
+func readPage(c *endpoint.Call, q odb.HistoryQuery, p revisionapi.Page, f *historyFilter) (page []odb.Revision, next string, err error) {
 	if p.Before != nil {
 		q.Before = *p.Before
 	}
@@ -86,7 +86,7 @@ func readPage(c *endpoint.Call, q odb.HistoryQuery, p revisions.Page, f *history
 }
 
 // compare tells what differs between two revisions.
-func (h Handlers) compare(c *endpoint.Call, in revisions.DiffInput) (api.Diff, error) {
+func (h Handlers) compare(c *endpoint.Call, in revisionapi.DiffInput) (api.Diff, error) {
 	if in.From == nil {
 		return api.Diff{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the query parameter from is required: the revision to compare with")
 	}
@@ -110,7 +110,7 @@ func stateAt(c *endpoint.Call, revision *int64) (*odb.Snapshot, error) {
 }
 
 // state lists every definition as of a revision.
-func (h Handlers) state(c *endpoint.Call, in revisions.StateInput) (api.State, error) {
+func (h Handlers) state(c *endpoint.Call, in revisionapi.StateInput) (api.State, error) {
 	snap, err := stateAt(c, in.Revision)
 	if err != nil {
 		return api.State{}, err

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/revisions"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,7 +25,7 @@ type historyFilter struct {
 }
 
 // historyFilterOf returns the filter of a request, or nil if it has none.
-func historyFilterOf(in revisions.HistoryInput) *historyFilter {
+func historyFilterOf(in revisionapi.HistoryInput) *historyFilter {
 	f := historyFilter{actor: in.Actor, text: strings.ToLower(in.Q), from: in.From, to: in.To}
 	if f == (historyFilter{}) {
 		return nil

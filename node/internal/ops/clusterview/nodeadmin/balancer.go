@@ -6,7 +6,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/nodes"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // Balancer reports how requests are distributed over the nodes. A cid that is not empty selects
@@ -23,10 +23,10 @@ func (h Handlers) balancer(c *endpoint.Call, _ wire.None) (api.Balancer, error) 
 	return h.Balancer.Balancer(c.Context()), nil
 }
 
-func (h Handlers) running(c *endpoint.Call, in nodes.RequestsInput) (api.RequestRecords, error) {
+func (h Handlers) running(c *endpoint.Call, in nodeapi.RequestsInput) (api.RequestRecords, error) {
 	return h.Balancer.Running(c.Context(), in.CID), nil
 }
 
-func (h Handlers) failed(c *endpoint.Call, in nodes.RequestsInput) (api.RequestRecords, error) {
+func (h Handlers) failed(c *endpoint.Call, in nodeapi.RequestsInput) (api.RequestRecords, error) {
 	return h.Balancer.Failed(c.Context(), in.CID), nil
 }

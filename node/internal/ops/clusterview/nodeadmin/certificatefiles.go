@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/nodes"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/keypair"
 	"signalbox.internal/odb/textlimit"
@@ -31,8 +31,8 @@ type Sealer interface {
 	Seal(kind, name string, spec, current odb.Spec) error
 }
 
-func describeCertificates(_ *endpoint.Call, in wire.Body[nodes.CertificateTexts]) (api.List[nodes.CertificateDescription], error) {
-	items := make([]nodes.CertificateDescription, len(in.Body.Texts))
+func describeCertificates(_ *endpoint.Call, in wire.Body[nodeapi.CertificateTexts]) (api.List[nodeapi.CertificateDescription], error) {
+	items := make([]nodeapi.CertificateDescription, len(in.Body.Texts))
 	for i, text := range in.Body.Texts {
 		public, _ := keypair.Split(text)
 		if !keypair.HasCertificate(public) {
@@ -43,7 +43,7 @@ func describeCertificates(_ *endpoint.Call, in wire.Body[nodes.CertificateTexts]
 			continue
 		}
 		leaf := leafOf(found.Certificates)
-		items[i].Summary = &nodes.CertificateSummary{
+		items[i].Summary = &nodeapi.CertificateSummary{
 			Hosts:  append([]string{}, keypair.Names(leaf)...),
 			Issuer: cmp.Or(leaf.Issuer.CommonName, leaf.Issuer.String()),
 			Serial: leaf.SerialNumber.Text(16),
@@ -51,7 +51,7 @@ func describeCertificates(_ *endpoint.Call, in wire.Body[nodes.CertificateTexts]
 			Until:  leaf.NotAfter.UTC(),
 		}
 	}
-	return api.List[nodes.CertificateDescription]{Items: items}, nil
+	return api.List[nodeapi.CertificateDescription]{Items: items}, nil
 }
 
 // leafOf returns the newest certificate that has issued none of the others. all must not be empty.
@@ -67,16 +67,16 @@ func leafOf(all []*x509.Certificate) *x509.Certificate {
 	return slices.MaxFunc(leaves, func(a, b *x509.Certificate) int { return a.NotBefore.Compare(b.NotBefore) })
 }
 
-func (h Handlers) readCertificateFiles(_ *endpoint.Call, in wire.Body[nodes.CertificateUpload]) (nodes.UploadedCertificate, error) {
+func (h Handlers) readCertificateFiles(_ *endpoint.Call, in wire.Body[nodeapi.CertificateUpload]) (nodeapi.UploadedCertificate, error) {
 	if len(in.Body.Files) > maxFiles {
-		return nodes.UploadedCertificate{}, odb.Faults{{Pointer: "/files", Message: fmt.Sprintf("must have at most %d files", maxFiles)}}.Err("read", "certificate")
+		return nodeapi.UploadedCertificate{}, odb.Faults{{Pointer: "/files", Message: fmt.Sprintf("must have at most %d files", maxFiles)}}.Err("read", "certificate")
 	}
 	found, problem := readFiles(in.Body)
 	if problem != nil {
-		return nodes.UploadedCertificate{Problem: problem}, nil
+		return nodeapi.UploadedCertificate{Problem: problem}, nil
 	}
 	if len(found.Keys) == 0 {
-		out := nodes.UploadedCertificate{Name: nameFor(in.Body.Name, leafOf(found.Certificates))}
+		out := nodeapi.UploadedCertificate{Name: nameFor(in.Body.Name, leafOf(found.Certificates))}
 		for _, c := range found.Certificates {
 			out.Certificate += toPEM("CERTIFICATE", c.Raw)
 		}
@@ -84,9 +84,9 @@ func (h Handlers) readCertificateFiles(_ *endpoint.Call, in wire.Body[nodes.Cert
 	}
 	pair, err := found.Pair()
 	if err != nil {
-		return nodes.UploadedCertificate{Problem: uploadProblem("certificate_key_mismatch", "", err.Error())}, nil //nolint:nilerr // unusable files are a result
+		return nodeapi.UploadedCertificate{Problem: uploadProblem("certificate_key_mismatch", "", err.Error())}, nil //nolint:nilerr // unusable files are a result
 	}
-	out := nodes.UploadedCertificate{Name: nameFor(in.Body.Name, pair.Leaf)}
+	out := nodeapi.UploadedCertificate{Name: nameFor(in.Body.Name, pair.Leaf)}
 	for _, der := range pair.Certificate {
 		out.Certificate += toPEM("CERTIFICATE", der)
 	}
@@ -107,7 +107,7 @@ func (h Handlers) sealKey(name string, key any) (json.RawMessage, error) {
 }
 
 // readFiles returns at least one certificate, or a problem.
-func readFiles(upload nodes.CertificateUpload) (keypair.Found, *base.Notice) {
+func readFiles(upload nodeapi.CertificateUpload) (keypair.Found, *base.Notice) {
 	var all keypair.Found
 	for _, file := range upload.Files {
 		found, problem := readFile(file, upload.Password)
@@ -125,7 +125,7 @@ func readFiles(upload nodes.CertificateUpload) (keypair.Found, *base.Notice) {
 	return all, nil
 }
 
-func readFile(file nodes.CertificateFile, password string) (keypair.Found, *base.Notice) {
+func readFile(file nodeapi.CertificateFile, password string) (keypair.Found, *base.Notice) {
 	protected := false
 	text, err := keypair.ToPEM(file.Content, func() (string, error) {
 		protected = true

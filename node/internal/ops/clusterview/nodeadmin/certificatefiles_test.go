@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/nodes"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,14 +25,14 @@ func (s *recordingSealer) Seal(_, name string, spec, _ odb.Spec) error {
 	return json.Unmarshal([]byte(`{"ref":"env:SEALED"}`), &certificate.Key)
 }
 
-func upload(t *testing.T, password string, contents ...string) (nodes.UploadedCertificate, *recordingSealer) {
+func upload(t *testing.T, password string, contents ...string) (nodeapi.UploadedCertificate, *recordingSealer) {
 	t.Helper()
-	body := nodes.CertificateUpload{Password: password}
+	body := nodeapi.CertificateUpload{Password: password}
 	for _, content := range contents {
-		body.Files = append(body.Files, nodes.CertificateFile{Name: "file", Content: []byte(content)})
+		body.Files = append(body.Files, nodeapi.CertificateFile{Name: "file", Content: []byte(content)})
 	}
 	sealer := &recordingSealer{}
-	out, err := Handlers{Sealer: sealer}.readCertificateFiles(nil, wire.Body[nodes.CertificateUpload]{Body: body})
+	out, err := Handlers{Sealer: sealer}.readCertificateFiles(nil, wire.Body[nodeapi.CertificateUpload]{Body: body})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,8 +100,8 @@ func TestDescribeCertificates(t *testing.T) {
 	t.Parallel()
 	ca := testkit.Issue(t, nil, testkit.Wanted{Subject: "CA", CA: true})
 	leaf := testkit.Issue(t, ca, testkit.Wanted{Hosts: []string{"shop.example", "10.0.0.7"}})
-	texts := nodes.CertificateTexts{Texts: []string{"", ca.Cert + leaf.PKCS + leaf.Cert, leaf.Cert[:200]}}
-	items := must(describeCertificates(nil, wire.Body[nodes.CertificateTexts]{Body: texts}))(t).Items
+	texts := nodeapi.CertificateTexts{Texts: []string{"", ca.Cert + leaf.PKCS + leaf.Cert, leaf.Cert[:200]}}
+	items := must(describeCertificates(nil, wire.Body[nodeapi.CertificateTexts]{Body: texts}))(t).Items
 	if items[0].Summary != nil || items[2].Summary != nil {
 		t.Errorf("an unreadable text was described: %+v", items)
 	}

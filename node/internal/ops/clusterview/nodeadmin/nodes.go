@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/nodes"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
@@ -45,18 +45,18 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(nodes.Topology, h.topology),
-		endpoint.Handle(nodes.GetNode, h.getNode),
-		endpoint.Handle(nodes.SetRotation, h.setRotation),
-		endpoint.Handle(nodes.SetWeight, h.setWeight),
-		endpoint.Handle(nodes.RemoveNode, h.removeNode),
-		endpoint.Handle(nodes.RestartNode, h.restartNode),
-		endpoint.Handle(nodes.ListCertificates, h.listCertificates),
-		endpoint.Handle(nodes.DescribeCertificates, describeCertificates),
-		endpoint.Handle(nodes.ReadCertificateFiles, h.readCertificateFiles),
-		endpoint.Handle(nodes.Balancer, h.balancer),
-		endpoint.Handle(nodes.RunningRequests, h.running),
-		endpoint.Handle(nodes.FailedRequests, h.failed),
+		endpoint.Handle(nodeapi.Topology, h.topology),
+		endpoint.Handle(nodeapi.GetNode, h.getNode),
+		endpoint.Handle(nodeapi.SetRotation, h.setRotation),
+		endpoint.Handle(nodeapi.SetWeight, h.setWeight),
+		endpoint.Handle(nodeapi.RemoveNode, h.removeNode),
+		endpoint.Handle(nodeapi.RestartNode, h.restartNode),
+		endpoint.Handle(nodeapi.ListCertificates, h.listCertificates),
+		endpoint.Handle(nodeapi.DescribeCertificates, describeCertificates),
+		endpoint.Handle(nodeapi.ReadCertificateFiles, h.readCertificateFiles),
+		endpoint.Handle(nodeapi.Balancer, h.balancer),
+		endpoint.Handle(nodeapi.RunningRequests, h.running),
+		endpoint.Handle(nodeapi.FailedRequests, h.failed),
 	}
 }
 

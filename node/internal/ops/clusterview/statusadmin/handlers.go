@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/telemetry/events"
-	"signalbox.internal/node/wire/status"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // Cluster reports the state of the cluster and its nodes.
@@ -46,13 +46,13 @@ type Handlers struct {
 // Routes returns the operations with their handlers. Package admin serves the OpenAPI document.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(status.Health, h.health),
-		endpoint.Handle(status.Status, h.Status),
-		endpoint.Handle(status.ListNodes, h.nodes),
-		endpoint.Handle(status.Stats, h.stats),
-		endpoint.Handle(status.ListConnections, h.connections),
-		endpoint.Handle(status.ListProblems, h.Problems),
-		endpoint.Handle(status.Events, h.events),
-		endpoint.Handle(status.Metrics, h.metrics),
+		endpoint.Handle(statusapi.Health, h.health),
+		endpoint.Handle(statusapi.Status, h.Status),
+		endpoint.Handle(statusapi.ListNodes, h.nodes),
+		endpoint.Handle(statusapi.Stats, h.stats),
+		endpoint.Handle(statusapi.ListConnections, h.connections),
+		endpoint.Handle(statusapi.ListProblems, h.Problems),
+		endpoint.Handle(statusapi.Events, h.events),
+		endpoint.Handle(statusapi.Metrics, h.metrics),
 	}
 }

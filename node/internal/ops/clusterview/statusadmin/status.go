@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/status"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -61,7 +61,7 @@ func (h Handlers) nodes(c *endpoint.Call, _ wire.None) (api.List[api.Node], erro
 	return api.List[api.Node]{Items: items}, nil
 }
 
-func (h Handlers) stats(c *endpoint.Call, in status.StatsInput) (api.Stats, error) {
+func (h Handlers) stats(c *endpoint.Call, in statusapi.StatsInput) (api.Stats, error) {
 	s := h.Stats(c.Context(), in.All)
 	if s.Services == nil {
 		s.Services = []api.Figures{}
@@ -75,7 +75,7 @@ func (h Handlers) stats(c *endpoint.Call, in status.StatsInput) (api.Stats, erro
 	return s, nil
 }
 
-func (h Handlers) connections(c *endpoint.Call, in status.ListConnectionsInput) (api.List[api.Connection], error) {
+func (h Handlers) connections(c *endpoint.Call, in statusapi.ListConnectionsInput) (api.List[api.Connection], error) {
 	items := h.Connections(c.Context(), in.All)
 	if items == nil {
 		items = []api.Connection{}
@@ -95,6 +95,6 @@ func (h Handlers) metrics(c *endpoint.Call, _ wire.None) (wire.Raw, error) {
 	return wire.Raw{}, nil
 }
 
-func (h Handlers) events(c *endpoint.Call, in status.EventsInput) (api.Events, error) {
+func (h Handlers) events(c *endpoint.Call, in statusapi.EventsInput) (api.Events, error) {
 	return h.Events.Poll(c.Context(), in.After)
 }

@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/flow"
+	"signalbox.internal/node/wire/flowapi"
 )
 
 // Handlers has what the operations need.
@@ -19,7 +19,7 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(flow.Flow, h.flow),
+		endpoint.Handle(flowapi.Flow, h.flow),
 	}
 }
 

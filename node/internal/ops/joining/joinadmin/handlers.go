@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
-	"signalbox.internal/node/wire/joins"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 // Admission admits nodes and witnesses; *joining.Admission implements it.
@@ -33,14 +33,14 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(joins.CommitToJoin, h.commitToJoin),
-		endpoint.Handle(joins.Join, h.join).Before(requirePauseSupport),
-		endpoint.Handle(joins.JoinAsWitness, h.joinAsWitness),
-		endpoint.Handle(joins.RemoveWitness, h.removeWitness),
-		endpoint.Handle(joins.ListJoinTokens, h.listJoinTokens),
-		endpoint.Handle(joins.CreateJoinToken, h.createJoinToken),
-		endpoint.Handle(joins.DeleteJoinToken, h.deleteJoinToken),
-		endpoint.Handle(joins.ListJoinRequests, h.listJoinRequests),
-		endpoint.Handle(joins.DecideJoin, h.decideJoin),
+		endpoint.Handle(joinapi.CommitToJoin, h.commitToJoin),
+		endpoint.Handle(joinapi.Join, h.join).Before(requirePauseSupport),
+		endpoint.Handle(joinapi.JoinAsWitness, h.joinAsWitness),
+		endpoint.Handle(joinapi.RemoveWitness, h.removeWitness),
+		endpoint.Handle(joinapi.ListJoinTokens, h.listJoinTokens),
+		endpoint.Handle(joinapi.CreateJoinToken, h.createJoinToken),
+		endpoint.Handle(joinapi.DeleteJoinToken, h.deleteJoinToken),
+		endpoint.Handle(joinapi.ListJoinRequests, h.listJoinRequests),
+		endpoint.Handle(joinapi.DecideJoin, h.decideJoin),
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/onetime"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/joins"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 )
 
@@ -145,7 +145,7 @@ func (h Handlers) listJoinRequests(c *endpoint.Call, _ wire.None) (api.List[api.
 	return out, nil
 }
 
-func (h Handlers) decideJoin(c *endpoint.Call, req joins.DecideJoinInput) (wire.None, error) {
+func (h Handlers) decideJoin(c *endpoint.Call, req joinapi.DecideJoinInput) (wire.None, error) {
 	in := req.Body
 	r, err := c.Env.Store.JoinRequestOf(c.Context(), req.ID)
 	if err != nil {

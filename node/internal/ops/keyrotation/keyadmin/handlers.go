@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/keyrotation"
-	"signalbox.internal/node/wire/keys"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // Handlers has what the operations need.
@@ -29,10 +29,10 @@ type Replacement interface {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(keys.ListSecrets, h.listSecrets),
-		endpoint.Handle(keys.RotateKeys, h.rotateKeys),
-		endpoint.Handle(keys.ForgetKeys, h.forgetKeys),
-		endpoint.Handle(keys.GetKeyReplacement, h.getKeyReplacement),
-		endpoint.Handle(keys.ReplaceKeys, h.replaceKeys),
+		endpoint.Handle(keyapi.ListSecrets, h.listSecrets),
+		endpoint.Handle(keyapi.RotateKeys, h.rotateKeys),
+		endpoint.Handle(keyapi.ForgetKeys, h.forgetKeys),
+		endpoint.Handle(keyapi.GetKeyReplacement, h.getKeyReplacement),
+		endpoint.Handle(keyapi.ReplaceKeys, h.replaceKeys),
 	}
 }

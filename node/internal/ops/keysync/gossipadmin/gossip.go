@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/keys"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // Handlers has what the operations need.
@@ -21,8 +21,8 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(keys.ListGossipKeys, h.list),
-		endpoint.Handle(keys.RotateGossipKeys, h.rotate),
+		endpoint.Handle(keyapi.ListGossipKeys, h.list),
+		endpoint.Handle(keyapi.RotateGossipKeys, h.rotate),
 	}
 }
 

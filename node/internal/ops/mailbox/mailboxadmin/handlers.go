@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/internal/ops/mailbox"
 	"signalbox.internal/node/internal/platform/oauth"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/mailboxes"
+	"signalbox.internal/node/wire/mailboxapi"
 	"signalbox.internal/odb"
 )
 
@@ -32,12 +32,12 @@ type Handlers struct {
 
 // Routes returns the operation with its handler.
 func (h Handlers) Routes() []endpoint.Route {
-	return []endpoint.Route{endpoint.Handle(mailboxes.ConnectMailbox, h.connect)}
+	return []endpoint.Route{endpoint.Handle(mailboxapi.ConnectMailbox, h.connect)}
 }
 
 // connect does as much as it can, and is repeated with the same input. It validates all definitions
 // before it saves the first, so that no sign-in is wasted.
-func (h Handlers) connect(c *endpoint.Call, in wire.Body[mailboxes.Mailbox]) (out mailboxes.MailboxResult, err error) {
+func (h Handlers) connect(c *endpoint.Call, in wire.Body[mailboxapi.Mailbox]) (out mailboxapi.MailboxResult, err error) {
 	security, connections, err := mailbox.Definitions(in.Body)
 	if err != nil {
 		return out, err
@@ -59,20 +59,20 @@ func (h Handlers) connect(c *endpoint.Call, in wire.Body[mailboxes.Mailbox]) (ou
 	if err := h.save(c, reason, changesOf(snap, security)); err != nil {
 		return out, err
 	}
-	out = mailboxes.MailboxResult{State: mailboxes.SignInRequired, Security: security.Name, Connections: []mailboxes.MailboxConnection{}}
+	out = mailboxapi.MailboxResult{State: mailboxapi.SignInRequired, Security: security.Name, Connections: []mailboxapi.MailboxConnection{}}
 	if ok, err := h.isSignedIn(c, security); !ok {
 		return out, err
 	}
 	if out.Connections, err = h.test(c, connections); err != nil {
 		return out, err
 	}
-	failed := slices.ContainsFunc(out.Connections, func(one mailboxes.MailboxConnection) bool { return !one.Test.OK })
+	failed := slices.ContainsFunc(out.Connections, func(one mailboxapi.MailboxConnection) bool { return !one.Test.OK })
 	if failed && !in.Body.SaveAnyway {
-		out.State = mailboxes.TestFailed
+		out.State = mailboxapi.TestFailed
 		c.Audit("mailbox tested", "ok", false)
 		return out, nil
 	}
-	out.State = mailboxes.Saved
+	out.State = mailboxapi.Saved
 	return out, h.save(c, reason, changesOf(snap, connections...))
 }
 
@@ -136,14 +136,14 @@ func (h Handlers) isSignedIn(c *endpoint.Call, security mailbox.Definition) (boo
 	return err == nil && status.Problem == nil, err
 }
 
-func (h Handlers) test(c *endpoint.Call, connections []mailbox.Definition) (results []mailboxes.MailboxConnection, err error) {
+func (h Handlers) test(c *endpoint.Call, connections []mailbox.Definition) (results []mailboxapi.MailboxConnection, err error) {
 	for _, d := range connections {
 		decoded, err := odb.Decode(d.Kind, d.Spec)
 		if err != nil {
 			return nil, err
 		}
 		spec, _ := decoded.(*odb.OutgoingSpec)
-		results = append(results, mailboxes.MailboxConnection{Name: d.Name, Type: d.Type, Test: h.Tester.Test(c.Context(), d.Name, spec)})
+		results = append(results, mailboxapi.MailboxConnection{Name: d.Name, Type: d.Type, Test: h.Tester.Test(c.Context(), d.Name, spec)})
 	}
 	return results, nil
 }

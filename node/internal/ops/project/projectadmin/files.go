@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/projects"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -89,7 +89,7 @@ func (h Handlers) applyFiles(c *endpoint.Call, in wire.Body[api.ApplyRequest]) (
 }
 
 // export writes definitions as files do.
-func (h Handlers) export(c *endpoint.Call, in projects.ExportInput) (wire.Raw, error) {
+func (h Handlers) export(c *endpoint.Call, in projectapi.ExportInput) (wire.Raw, error) {
 	kinds := in.Kind
 	for _, kind := range kinds {
 		if _, ok := odb.KindNamed(kind); !ok {

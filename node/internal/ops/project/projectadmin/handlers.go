@@ -5,7 +5,7 @@ package projectadmin
 import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/wire/projects"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // Handlers has what the operations need.
@@ -19,9 +19,9 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(projects.Plan, h.plan),
-		endpoint.Handle(projects.Apply, h.applyFiles),
-		endpoint.Handle(projects.Export, h.export),
-		endpoint.Handle(projects.ExportProject, h.exportProject),
+		endpoint.Handle(projectapi.Plan, h.plan),
+		endpoint.Handle(projectapi.Apply, h.applyFiles),
+		endpoint.Handle(projectapi.Export, h.export),
+		endpoint.Handle(projectapi.ExportProject, h.exportProject),
 	}
 }

@@ -11,16 +11,16 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
-	"signalbox.internal/node/wire/projects"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
 // exportProject returns what can be applied to other clusters.
-func (h Handlers) exportProject(c *endpoint.Call, in projects.ExportProjectInput) (api.Project, error) {
+func (h Handlers) exportProject(c *endpoint.Call, in projectapi.ExportProjectInput) (api.Project, error) {
 	snap, err := c.Env.Newest(c.Context())
 	if err == nil && in.Revision != nil {
 		snap, err = h.Changes.Restorable(c, *in.Revision, false)
@@ -94,7 +94,7 @@ func (h Handlers) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanR
 			}
 			item.Files = differ.Files(before, p.Source.Files)
 		}
-		item.Warnings = deployment.MessagesOf(p.Name, slices.Concat(p.Warnings, p.UnusedFiles(after), p.Differences(after), h.Changes.Code.Warnings(after, services, waiting)))
+		item.Warnings = deployplan.MessagesOf(p.Name, slices.Concat(p.Warnings, p.UnusedFiles(after), p.Differences(after), h.Changes.Code.Warnings(after, services, waiting)))
 		out.Packages = append(out.Packages, item)
 	}
 	return out, nil
@@ -106,7 +106,7 @@ type projectApply struct {
 	c      *endpoint.Call
 	in     api.ApplyRequest
 	reason string
-	code   deployment.Code
+	code   deployplan.Code
 
 	snap *odb.Snapshot // the basis of planned
 	changeset.Plan
@@ -132,7 +132,7 @@ func (h Handlers) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.Appl
 		err = p.commit()
 	}
 	if err != nil {
-		return api.Applied{}, deployment.Problem(c, err)
+		return api.Applied{}, deployplan.Problem(c, err)
 	}
 	if len(changed) > 0 {
 		h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: p.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(changed)})
@@ -144,7 +144,7 @@ func (h Handlers) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.Appl
 	for _, pkg := range code {
 		warnings := slices.Concat(pkg.Warnings, pkg.UnusedFiles(p.snap), pkg.Differences(after), h.Changes.Code.Warnings(c.Env.Running(), h.Changes.Code.RunningServices(pkg.Services), waiting))
 		p.out.Packages = append(p.out.Packages, api.DeployedPackage{
-			Package: pkg.Name, Hash: pkg.Hash, Services: pkg.Services, Changed: pkg.Changed, Warnings: deployment.MessagesOf(pkg.Name, warnings),
+			Package: pkg.Name, Hash: pkg.Hash, Services: pkg.Services, Changed: pkg.Changed, Warnings: deployplan.MessagesOf(pkg.Name, warnings),
 		})
 	}
 	return p.out, nil
@@ -196,7 +196,7 @@ func (p *projectApply) replan(now *odb.Snapshot) error {
 	if err := changeset.CheckPlanned(now, p.in.Revision); err != nil {
 		return err
 	}
-	before, after := deployment.ActiveVersions(p.snap), deployment.ActiveVersions(now)
+	before, after := deployplan.ActiveVersions(p.snap), deployplan.ActiveVersions(now)
 	for _, pkg := range p.code {
 		if !maps.Equal(before[pkg.Name], after[pkg.Name]) {
 			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "another deployment changed the package %s during this one; nothing was changed; plan again", pkg.Name)

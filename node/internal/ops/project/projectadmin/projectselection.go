@@ -6,7 +6,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/ops/deployment"
+	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
@@ -21,7 +21,7 @@ func (h Handlers) narrowProject(c *endpoint.Call, snap *odb.Snapshot, whole api.
 	}
 	out, err := promote.Narrow(whole, selected, promote.Needs(snap, func(name string) (keys []string) {
 		for _, u := range outgoing.Resolve(snap, code[name].Spec, code[name].Uses) {
-			keys = append(keys, deployment.DefinitionKind(u)+"/"+u.Name)
+			keys = append(keys, deployplan.DefinitionKind(u)+"/"+u.Name)
 		}
 		return keys
 	}))

@@ -6,7 +6,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/promotion"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/promotions"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 // Handlers has what the operations need.
@@ -17,13 +17,13 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(promotions.PlanMerge, h.planMerge),
-		endpoint.Handle(promotions.Merge, h.merge),
-		endpoint.Handle(promotions.Revert, h.revert),
-		endpoint.Handle(promotions.Drift, h.drift),
-		endpoint.Handle(promotions.DiscardDrift, h.discard),
-		endpoint.Handle(promotions.VerifyRevision, h.verify),
-		endpoint.Handle(promotions.AcceptRevision, h.accept),
+		endpoint.Handle(promotionapi.PlanMerge, h.planMerge),
+		endpoint.Handle(promotionapi.Merge, h.merge),
+		endpoint.Handle(promotionapi.Revert, h.revert),
+		endpoint.Handle(promotionapi.Drift, h.drift),
+		endpoint.Handle(promotionapi.DiscardDrift, h.discard),
+		endpoint.Handle(promotionapi.VerifyRevision, h.verify),
+		endpoint.Handle(promotionapi.AcceptRevision, h.accept),
 	}
 }
 
@@ -39,7 +39,7 @@ func (h Handlers) revert(c *endpoint.Call, in wire.Body[api.RevertRequest]) (api
 	return h.Promotions.Revert(c, in.Body)
 }
 
-func (h Handlers) discard(c *endpoint.Call, in wire.Body[promotions.DiscardRequest]) (api.Merge, error) {
+func (h Handlers) discard(c *endpoint.Call, in wire.Body[promotionapi.DiscardRequest]) (api.Merge, error) {
 	return h.Promotions.Discard(c, in.Body)
 }
 
@@ -51,6 +51,6 @@ func (h Handlers) accept(c *endpoint.Call, in wire.Body[api.AcceptRequest]) (wir
 	return wire.None{}, h.Promotions.Accept(c, in.Body)
 }
 
-func (h Handlers) drift(c *endpoint.Call, _ wire.None) (promotions.DriftReport, error) {
+func (h Handlers) drift(c *endpoint.Call, _ wire.None) (promotionapi.DriftReport, error) {
 	return h.Promotions.Drift(c)
 }

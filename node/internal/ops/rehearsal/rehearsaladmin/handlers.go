@@ -11,14 +11,14 @@ import (
 	"signalbox.internal/node/internal/ops/promotion"
 	"signalbox.internal/node/internal/ops/rehearsal"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/integrations"
-	"signalbox.internal/node/wire/rehearsals"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
 
 // Integrations plans the saving of an integration.
 type Integrations interface {
-	Propose(c *endpoint.Call, in integrations.SaveRequest) (rehearsal.Proposal, error)
+	Propose(c *endpoint.Call, in integrationapi.SaveRequest) (rehearsal.Proposal, error)
 }
 
 // Handlers has what the operations need.
@@ -32,20 +32,20 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(rehearsals.StartRehearsal, h.start).Before((*endpoint.Call).MayReadContent), // the code can return its input
-		endpoint.Handle(rehearsals.ShowRehearsal, h.show),
-		endpoint.Handle(rehearsals.CancelRehearsal, h.cancel),
+		endpoint.Handle(rehearsalapi.StartRehearsal, h.start).Before((*endpoint.Call).MayReadContent), // the code can return its input
+		endpoint.Handle(rehearsalapi.ShowRehearsal, h.show),
+		endpoint.Handle(rehearsalapi.CancelRehearsal, h.cancel),
 	}
 }
 
-func (h Handlers) start(c *endpoint.Call, in wire.Body[rehearsals.Request]) (rehearsals.Rehearsal, error) {
+func (h Handlers) start(c *endpoint.Call, in wire.Body[rehearsalapi.Request]) (rehearsalapi.Rehearsal, error) {
 	proposal, err := h.propose(c, in.Body)
 	if err != nil {
-		return rehearsals.Rehearsal{}, err
+		return rehearsalapi.Rehearsal{}, err
 	}
 	id, err := userID(c)
 	if err != nil {
-		return rehearsals.Rehearsal{}, err
+		return rehearsalapi.Rehearsal{}, err
 	}
 	user := rehearsal.User{ID: id, Role: c.Caller.Role, Actor: c.Actor()}
 	withoutReads := in.Body.WithoutReads == nil || *in.Body.WithoutReads
@@ -66,7 +66,7 @@ func (h Handlers) start(c *endpoint.Call, in wire.Body[rehearsals.Request]) (reh
 }
 
 // propose plans the change with the checks and roles of the operation that would commit it.
-func (h Handlers) propose(c *endpoint.Call, in rehearsals.Request) (rehearsal.Proposal, error) {
+func (h Handlers) propose(c *endpoint.Call, in rehearsalapi.Request) (rehearsal.Proposal, error) {
 	merge, integration, packages := in.Merge != nil, in.Integration != nil, len(in.Packages) > 0
 	switch {
 	case merge && !integration && !packages:
@@ -95,7 +95,7 @@ func (h Handlers) proposePackages(c *endpoint.Call, packages []api.Package) (p r
 	return p, err
 }
 
-func (h Handlers) show(c *endpoint.Call, in rehearsals.IDInput) (rehearsals.Rehearsal, error) {
+func (h Handlers) show(c *endpoint.Call, in rehearsalapi.IDInput) (rehearsalapi.Rehearsal, error) {
 	out, user, err := h.Rehearsals.Show(c.Context(), in.ID)
 	if err != nil {
 		return out, err
@@ -104,10 +104,10 @@ func (h Handlers) show(c *endpoint.Call, in rehearsals.IDInput) (rehearsals.Rehe
 	if own && c.Caller.Role.Includes(odb.Developer) && c.Content().Granted() {
 		return out, nil
 	}
-	return rehearsals.Rehearsal{Summary: out.Summary}, err
+	return rehearsalapi.Rehearsal{Summary: out.Summary}, err
 }
 
-func (h Handlers) cancel(c *endpoint.Call, in rehearsals.IDInput) (wire.None, error) {
+func (h Handlers) cancel(c *endpoint.Call, in rehearsalapi.IDInput) (wire.None, error) {
 	out, user, err := h.Rehearsals.Show(c.Context(), in.ID)
 	if err != nil {
 		return wire.None{}, err

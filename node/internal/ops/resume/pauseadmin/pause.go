@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/pause"
+	"signalbox.internal/node/wire/pauseapi"
 )
 
 // Pause reviews and resumes a paused cluster.
@@ -16,7 +16,7 @@ type Pause interface {
 	Review(ctx context.Context) api.ClusterPause
 	Resume(ctx context.Context, in api.ResumeCluster) error
 	// Decide returns what it has completed, also with an error.
-	Decide(ctx context.Context, in pause.RestoreDecision) (pause.RestoreDecided, error)
+	Decide(ctx context.Context, in pauseapi.RestoreDecision) (pauseapi.RestoreDecided, error)
 }
 
 // Handlers has what the operations need.
@@ -27,9 +27,9 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(pause.GetPause, h.review),
-		endpoint.Handle(pause.ResumeCluster, h.resume),
-		endpoint.Handle(pause.DecideRestored, h.decide),
+		endpoint.Handle(pauseapi.GetPause, h.review),
+		endpoint.Handle(pauseapi.ResumeCluster, h.resume),
+		endpoint.Handle(pauseapi.DecideRestored, h.decide),
 	}
 }
 
@@ -45,7 +45,7 @@ func (h Handlers) resume(c *endpoint.Call, in wire.Body[api.ResumeCluster]) (api
 	return h.Pause.Review(c.Context()), nil
 }
 
-func (h Handlers) decide(c *endpoint.Call, in wire.Body[pause.RestoreDecision]) (pause.RestoreDecided, error) {
+func (h Handlers) decide(c *endpoint.Call, in wire.Body[pauseapi.RestoreDecision]) (pauseapi.RestoreDecided, error) {
 	out, err := h.Pause.Decide(c.Context(), in.Body)
 	if len(out.Channels) > 0 {
 		c.Audit("restored channels decided", "decision", in.Body.Decision, "channels", endpoint.Shorten(out.Channels), "messages", out.Messages)

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/restarts"
+	"signalbox.internal/node/wire/restartapi"
 	"signalbox.internal/odb"
 )
 
@@ -40,10 +40,10 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(restarts.GetRestart, h.state),
-		endpoint.Handle(restarts.PlanRestart, h.plan),
-		endpoint.Handle(restarts.BeginRestart, h.begin),
-		endpoint.Handle(restarts.AbortRestart, h.abort),
+		endpoint.Handle(restartapi.GetRestart, h.state),
+		endpoint.Handle(restartapi.PlanRestart, h.plan),
+		endpoint.Handle(restartapi.BeginRestart, h.begin),
+		endpoint.Handle(restartapi.AbortRestart, h.abort),
 	}
 }
 
@@ -51,7 +51,7 @@ func (h Handlers) state(c *endpoint.Call, _ wire.None) (api.RollingRestart, erro
 	return h.Restarts.State(c.Context())
 }
 
-func (h Handlers) plan(c *endpoint.Call, in restarts.PlanRestartInput) (api.RestartPlan, error) {
+func (h Handlers) plan(c *endpoint.Call, in restartapi.PlanRestartInput) (api.RestartPlan, error) {
 	return h.Restarts.Plan(c.Context(), in.Nodes)
 }
 

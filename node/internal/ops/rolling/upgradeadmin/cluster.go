@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/upgrades"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -52,7 +52,7 @@ func (h Handlers) listMembers(c *endpoint.Call, _ wire.None) (api.List[api.Upgra
 	return api.List[api.UpgradeMember]{Items: members}, err
 }
 
-func (h Handlers) uploadBinary(c *endpoint.Call, in upgrades.UploadBinaryInput) (api.UpgradeBinary, error) {
+func (h Handlers) uploadBinary(c *endpoint.Call, in upgradeapi.UploadBinaryInput) (api.UpgradeBinary, error) {
 	signature, err := base64.StdEncoding.DecodeString(in.Signature)
 	if err != nil || len(signature) == 0 {
 		return api.UpgradeBinary{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not base64; only signed binaries are accepted", api.SignatureHeader)

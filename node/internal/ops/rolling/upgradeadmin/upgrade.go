@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/upgrades"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 // Node replaces the binary that this node runs.
@@ -28,13 +28,13 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(upgrades.GetUpgrade, h.getUpgrade),
-		endpoint.Handle(upgrades.BeginUpgrade, h.beginUpgrade),
-		endpoint.Handle(upgrades.GetClusterUpgrade, h.getClusterUpgrade),
-		endpoint.Handle(upgrades.ListUpgradeMembers, h.listMembers),
-		endpoint.Handle(upgrades.UploadBinary, h.uploadBinary),
-		endpoint.Handle(upgrades.BeginClusterUpgrade, h.beginClusterUpgrade),
-		endpoint.Handle(upgrades.AbortClusterUpgrade, h.abortClusterUpgrade),
+		endpoint.Handle(upgradeapi.GetUpgrade, h.getUpgrade),
+		endpoint.Handle(upgradeapi.BeginUpgrade, h.beginUpgrade),
+		endpoint.Handle(upgradeapi.GetClusterUpgrade, h.getClusterUpgrade),
+		endpoint.Handle(upgradeapi.ListUpgradeMembers, h.listMembers),
+		endpoint.Handle(upgradeapi.UploadBinary, h.uploadBinary),
+		endpoint.Handle(upgradeapi.BeginClusterUpgrade, h.beginClusterUpgrade),
+		endpoint.Handle(upgradeapi.AbortClusterUpgrade, h.abortClusterUpgrade),
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/send"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,11 +24,11 @@ type Handlers struct {
 
 // Routes returns the operation with its handler.
 func (h Handlers) Routes() []endpoint.Route {
-	return []endpoint.Route{endpoint.Handle(channels.SendMessage, h.sendMessage)}
+	return []endpoint.Route{endpoint.Handle(channelapi.SendMessage, h.sendMessage)}
 }
 
 // sendMessage audits neither the path nor the headers, which can contain credentials.
-func (h Handlers) sendMessage(c *endpoint.Call, in wire.NameAndBody[channels.ChannelMessage]) (channels.SentMessage, error) {
+func (h Handlers) sendMessage(c *endpoint.Call, in wire.NameAndBody[channelapi.ChannelMessage]) (channelapi.SentMessage, error) {
 	at := c.Env.Now().UTC()
 	out, err := h.send(c.Context(), send.Request{ChannelMessage: in.Body, Channel: odb.CleanName(in.Name), CID: c.CID(), Remote: c.RemoteAddr})
 	if problem, ok := errors.AsType[*api.Problem](err); ok {
@@ -46,13 +46,13 @@ func (h Handlers) sendMessage(c *endpoint.Call, in wire.NameAndBody[channels.Cha
 	return out, nil
 }
 
-func (h Handlers) send(ctx context.Context, in send.Request) (channels.SentMessage, error) {
+func (h Handlers) send(ctx context.Context, in send.Request) (channelapi.SentMessage, error) {
 	if !in.Sample || in.File == "" {
 		return h.Sender.Send(ctx, in)
 	}
 	undo, err := h.NoteSample(ctx, in.Channel, in.File)
 	if err != nil {
-		return channels.SentMessage{}, err
+		return channelapi.SentMessage{}, err
 	}
 	out, err := h.Sender.Send(ctx, in)
 	// After a 502, the file may have been written.

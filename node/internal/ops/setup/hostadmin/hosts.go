@@ -6,7 +6,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/setup/forward"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/hosts"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,8 +16,8 @@ type Handlers struct{}
 // Routes returns the operations with their handlers.
 func (Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(hosts.InspectHost, inspect),
-		endpoint.Handle(hosts.ForwardSetup, forwardSetup),
+		endpoint.Handle(hostapi.InspectHost, inspect),
+		endpoint.Handle(hostapi.ForwardSetup, forwardSetup),
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/todo"
 	"signalbox.internal/node/wire"
-	todowire "signalbox.internal/node/wire/todo"
+	"signalbox.internal/node/wire/todoapi"
 )
 
 // Handlers has what the operations need.
@@ -17,18 +17,18 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(todowire.ListTodo, h.list),
-		endpoint.Handle(todowire.ListTodoWithContent, h.listWithContent),
+		endpoint.Handle(todoapi.ListTodo, h.list),
+		endpoint.Handle(todoapi.ListTodoWithContent, h.listWithContent),
 	}
 }
 
-func (h Handlers) list(c *endpoint.Call, _ wire.None) (todowire.TodoList, error) {
+func (h Handlers) list(c *endpoint.Call, _ wire.None) (todoapi.TodoList, error) {
 	return h.Sources.List(c.Context(), c.Caller.Role, content.Permission{}), nil
 }
 
-func (h Handlers) listWithContent(c *endpoint.Call, _ wire.None) (todowire.TodoList, error) {
+func (h Handlers) listWithContent(c *endpoint.Call, _ wire.None) (todoapi.TodoList, error) {
 	if err := c.MayReadContent(); err != nil {
-		return todowire.TodoList{}, err
+		return todoapi.TodoList{}, err
 	}
 	return h.Sources.List(c.Context(), c.Caller.Role, c.Content()), nil
 }

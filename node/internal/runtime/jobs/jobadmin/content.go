@@ -4,7 +4,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/telemetry/messagelog"
-	"signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,7 +16,7 @@ func runWithContent(c *endpoint.Call, r odb.Run) api.Run {
 		return out
 	}
 	if !c.Content().Granted() {
-		out.Withheld = outcomes.WithheldRole
+		out.Withheld = outcomeapi.WithheldRole
 		return out
 	}
 	redact := func(value []byte, complete bool) []byte {
@@ -25,7 +25,7 @@ func runWithContent(c *endpoint.Call, r odb.Run) api.Run {
 		}
 		shown := messagelog.RedactJobContent(c.Env.Running(), value, complete)
 		if shown == nil {
-			out.Withheld = outcomes.WithheldSettings
+			out.Withheld = outcomeapi.WithheldSettings
 		} else {
 			c.Notes.Looked = true
 		}

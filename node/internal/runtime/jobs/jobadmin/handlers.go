@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/feature"
-	"signalbox.internal/node/wire/jobs"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/scheduler"
 )
 
@@ -37,24 +37,24 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h *Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(jobs.Schedule, h.schedule),
-		endpoint.Handle(jobs.PauseSchedule, h.pauseSchedule),
-		endpoint.Handle(jobs.ResumeSchedule, h.resumeSchedule),
-		endpoint.Handle(jobs.NextCalls, h.nextCalls),
-		endpoint.Handle(jobs.ScheduleLoad, h.scheduleLoad),
-		endpoint.Handle(jobs.PreviewJob, h.previewJob),
-		endpoint.Handle(jobs.ListJobs, h.listJobs),
-		endpoint.Handle(jobs.ShowJob, h.showJob),
-		endpoint.Handle(jobs.NextOfJob, h.nextOfJob),
-		endpoint.Handle(jobs.WhyNot, h.whyNot),
-		endpoint.Handle(jobs.RunJob, h.runJob),
-		endpoint.Handle(jobs.PauseJob, h.pauseJob),
-		endpoint.Handle(jobs.ResumeJob, h.resumeJob),
-		endpoint.Handle(jobs.Backfill, h.backfill),
-		endpoint.Handle(jobs.ListRuns, h.listRuns),
-		endpoint.Handle(jobs.ShowRun, h.showRun),
-		endpoint.Handle(jobs.CancelRun, h.cancelRun),
-		endpoint.Handle(jobs.RetryRun, h.retryRun),
-		endpoint.Handle(jobs.DismissRun, h.dismissRun),
+		endpoint.Handle(jobapi.Schedule, h.schedule),
+		endpoint.Handle(jobapi.PauseSchedule, h.pauseSchedule),
+		endpoint.Handle(jobapi.ResumeSchedule, h.resumeSchedule),
+		endpoint.Handle(jobapi.NextCalls, h.nextCalls),
+		endpoint.Handle(jobapi.ScheduleLoad, h.scheduleLoad),
+		endpoint.Handle(jobapi.PreviewJob, h.previewJob),
+		endpoint.Handle(jobapi.ListJobs, h.listJobs),
+		endpoint.Handle(jobapi.ShowJob, h.showJob),
+		endpoint.Handle(jobapi.NextOfJob, h.nextOfJob),
+		endpoint.Handle(jobapi.WhyNot, h.whyNot),
+		endpoint.Handle(jobapi.RunJob, h.runJob),
+		endpoint.Handle(jobapi.PauseJob, h.pauseJob),
+		endpoint.Handle(jobapi.ResumeJob, h.resumeJob),
+		endpoint.Handle(jobapi.Backfill, h.backfill),
+		endpoint.Handle(jobapi.ListRuns, h.listRuns),
+		endpoint.Handle(jobapi.ShowRun, h.showRun),
+		endpoint.Handle(jobapi.CancelRun, h.cancelRun),
+		endpoint.Handle(jobapi.RetryRun, h.retryRun),
+		endpoint.Handle(jobapi.DismissRun, h.dismissRun),
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/jobs"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -58,7 +58,7 @@ func (h *Handlers) job(c *endpoint.Call, name string) (*outlook.Job, outlook.Sta
 }
 
 // listJobs answers one page, by name.
-func (h *Handlers) listJobs(c *endpoint.Call, in jobs.ListJobsInput) (api.List[api.Job], error) {
+func (h *Handlers) listJobs(c *endpoint.Call, in jobapi.ListJobsInput) (api.List[api.Job], error) {
 	all, states, err := h.Jobs(c)
 	if err != nil {
 		return api.List[api.Job]{}, err
@@ -188,7 +188,7 @@ func callCount(n int) (int, error) {
 	return n, nil
 }
 
-func (h *Handlers) nextOfJob(c *endpoint.Call, in jobs.NextOfJobInput) (api.List[api.Planned], error) {
+func (h *Handlers) nextOfJob(c *endpoint.Call, in jobapi.NextOfJobInput) (api.List[api.Planned], error) {
 	n, err := callCount(in.N)
 	if err != nil {
 		return api.List[api.Planned]{}, err
@@ -201,7 +201,7 @@ func (h *Handlers) nextOfJob(c *endpoint.Call, in jobs.NextOfJobInput) (api.List
 	return calls(j.Next(h.withClusterPause(states), now, now, n)), nil
 }
 
-func (h *Handlers) nextCalls(c *endpoint.Call, in jobs.NextCallsInput) (api.List[api.Planned], error) {
+func (h *Handlers) nextCalls(c *endpoint.Call, in jobapi.NextCallsInput) (api.List[api.Planned], error) {
 	n, err := callCount(in.N)
 	if err != nil {
 		return api.List[api.Planned]{}, err

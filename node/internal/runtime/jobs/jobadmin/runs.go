@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/jobs"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 )
 
@@ -100,7 +100,7 @@ func begun() []odb.RunState {
 }
 
 // listRuns answers one page, newest first.
-func (h *Handlers) listRuns(c *endpoint.Call, in jobs.ListRunsInput) (api.List[api.Run], error) {
+func (h *Handlers) listRuns(c *endpoint.Call, in jobapi.ListRunsInput) (api.List[api.Run], error) {
 	q, err := runQuery(in)
 	if err != nil {
 		return api.List[api.Run]{}, err
@@ -159,7 +159,7 @@ func (h *Handlers) readRuns(c *endpoint.Call, q odb.RunQuery) (runs []odb.Run, e
 }
 
 // runQuery reads which runs are wanted, but for their job.
-func runQuery(in jobs.ListRunsInput) (odb.RunQuery, error) {
+func runQuery(in jobapi.ListRunsInput) (odb.RunQuery, error) {
 	q := odb.RunQuery{Origin: in.Origin, From: in.From, To: in.To, Own: in.Own, Before: in.Before, Limit: int(in.Limit)}
 	origins := []odb.RunOrigin{"", odb.BySchedule, odb.ByBackfill, odb.ByHand, odb.ByJob}
 	if !slices.Contains(origins, q.Origin) {

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/jobs"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timetable"
 	"signalbox.internal/scheduler/outlook"
@@ -47,7 +47,7 @@ func (h *Handlers) schedule(c *endpoint.Call, _ wire.None) (api.Schedule, error)
 	return s, nil
 }
 
-func (h *Handlers) scheduleLoad(c *endpoint.Call, in jobs.ScheduleLoadInput) (api.List[api.HourLoad], error) {
+func (h *Handlers) scheduleLoad(c *endpoint.Call, in jobapi.ScheduleLoadInput) (api.List[api.HourLoad], error) {
 	if in.Days > 30 {
 		return api.List[api.HourLoad]{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "days %d is out of range; use 1 to 30", in.Days)
 	}

@@ -10,12 +10,12 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/feature"
-	"signalbox.internal/node/wire/jobs"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 )
 
-func (h *Handlers) retryRun(c *endpoint.Call, in jobs.DecideRunInput) (api.Run, error) {
+func (h *Handlers) retryRun(c *endpoint.Call, in jobapi.DecideRunInput) (api.Run, error) {
 	const op = "retry run"
 	r, err := h.undecidedRun(c, op, in)
 	if err != nil {
@@ -38,7 +38,7 @@ func (h *Handlers) retryRun(c *endpoint.Call, in jobs.DecideRunInput) (api.Run, 
 	return *lastOf(visibleRun(c, r)), nil
 }
 
-func (h *Handlers) dismissRun(c *endpoint.Call, in jobs.DecideRunInput) (api.Run, error) {
+func (h *Handlers) dismissRun(c *endpoint.Call, in jobapi.DecideRunInput) (api.Run, error) {
 	const op = "dismiss run"
 	r, err := h.undecidedRun(c, op, in)
 	if err != nil {
@@ -53,7 +53,7 @@ func (h *Handlers) dismissRun(c *endpoint.Call, in jobs.DecideRunInput) (api.Run
 }
 
 // undecidedRun returns the run of a request, or why it cannot be decided.
-func (h *Handlers) undecidedRun(c *endpoint.Call, op string, in jobs.DecideRunInput) (odb.Run, error) {
+func (h *Handlers) undecidedRun(c *endpoint.Call, op string, in jobapi.DecideRunInput) (odb.Run, error) {
 	r, err := h.Env.Store.RunByID(c.Context(), in.ID)
 	if err != nil {
 		return r, err

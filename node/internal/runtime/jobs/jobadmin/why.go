@@ -8,13 +8,13 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/jobs"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
 
 // whyNot tells why a job was or was not called at a time.
-func (h *Handlers) whyNot(c *endpoint.Call, in jobs.WhyNotInput) (api.WhyNot, error) {
+func (h *Handlers) whyNot(c *endpoint.Call, in jobapi.WhyNotInput) (api.WhyNot, error) {
 	q := outlook.Question{Name: odb.CleanName(in.Name), Now: h.Env.Now()}
 	snap, err := c.Readable()
 	if err != nil {

@@ -9,11 +9,11 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/node/wire/outcomeapi"
 )
 
-// Ledger stores the outcomes; see [outcomes.Ledger].
-type Ledger interface {
+// Store stores the outcomes; see [outcomes.Store].
+type Store interface {
 	unknownstep.Records
 	Settle(ctx context.Context, in api.OnceDecision) (outcomes.Decision, error)
 	Release(ctx context.Context, in api.OnceDecision) (outcomes.Decision, error)
@@ -21,7 +21,7 @@ type Ledger interface {
 
 // Handlers has what the operations need.
 type Handlers struct {
-	Ledger    Ledger
+	Store     Store
 	Messages  outcomes.Messages
 	Workflows workflowadmin.Handlers // a run is the only record of its steps' outcomes
 }
@@ -29,8 +29,8 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(outcomeswire.ListOnce, h.listOnce),
-		endpoint.Handle(outcomeswire.SettleOnce, h.settleOnce),
-		endpoint.Handle(outcomeswire.ReleaseOnce, h.releaseOnce),
+		endpoint.Handle(outcomeapi.ListOnce, h.listOnce),
+		endpoint.Handle(outcomeapi.SettleOnce, h.settleOnce),
+		endpoint.Handle(outcomeapi.ReleaseOnce, h.releaseOnce),
 	}
 }

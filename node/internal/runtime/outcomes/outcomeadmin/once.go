@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	"signalbox.internal/node/wire"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -19,8 +19,8 @@ import (
 // maxStepKey exceeds the length of any workflow step's key.
 const maxStepKey = 4096
 
-func (h Handlers) listOnce(c *endpoint.Call, in outcomeswire.ListOnceInput) (api.List[api.OnceRecord], error) {
-	page, err := unknownstep.List(c.Context(), h.Ledger, in, h.Workflows, c.Content())
+func (h Handlers) listOnce(c *endpoint.Call, in outcomeapi.ListOnceInput) (api.List[api.OnceRecord], error) {
+	page, err := unknownstep.List(c.Context(), h.Store, in, h.Workflows, c.Content())
 	var read []string
 	for _, r := range page.Items {
 		hasContent := r.Kind == "write" || r.Kind == "mail" || r.Kind == "hl7" || r.Value != "" // a tool call has its arguments, and a commit its first row
@@ -37,14 +37,14 @@ func (h Handlers) settleOnce(c *endpoint.Call, in wire.Body[api.OnceDecision]) (
 	if unknownstep.IsKey(in.Body.Key) {
 		return h.decideStep(c, api.RunSettle, in.Body)
 	}
-	return h.decideOnce(c, "recorded that it happened", h.Ledger.Settle, in.Body)
+	return h.decideOnce(c, "recorded that it happened", h.Store.Settle, in.Body)
 }
 
 func (h Handlers) releaseOnce(c *endpoint.Call, in wire.Body[api.OnceDecision]) (api.OnceDecided, error) {
 	if unknownstep.IsKey(in.Body.Key) {
 		return h.decideStep(c, api.RunRetry, in.Body)
 	}
-	return h.decideOnce(c, "recorded that it did not happen", h.Ledger.Release, in.Body)
+	return h.decideOnce(c, "recorded that it did not happen", h.Store.Release, in.Body)
 }
 
 // decideOnce stores a decision and resends its messages. Its audit entry omits the result, which is message content.

@@ -1,4 +1,4 @@
-// Package outcomestest configures ledgers for the tests of features that record outcomes.
+// Package outcomestest configures stores for the tests of features that record outcomes.
 package outcomestest
 
 import (
@@ -16,7 +16,7 @@ import (
 	"signalbox.internal/odb/sqldb" //nolint:depguard // a test has no node that would choose
 )
 
-// Config returns the configuration of a ledger with its own ODB and keys, in a cluster whose upgrade is complete.
+// Config returns the configuration of a store with its own ODB and keys, in a cluster whose upgrade is complete.
 func Config(t *testing.T) outcomes.Config {
 	t.Helper()
 	dir, log := t.TempDir(), slog.New(slog.DiscardHandler)
@@ -35,7 +35,7 @@ func Config(t *testing.T) outcomes.Config {
 	}
 	admit := func(context.Context) error { return nil }
 	return outcomes.Config{
-		Node: "n", Dir: filepath.Join(dir, "outcomes"), Store: db, Now: time.Now, Log: log, Cipher: durable.New(durable.Config{Ring: ring}),
+		Node: "n", Dir: filepath.Join(dir, "outcomes"), ODB: db, Now: time.Now, Log: log, Cipher: durable.New(durable.Config{Ring: ring}),
 		Admit: admit, AdmitEncryption: admit, AdmitResults: admit, AdmitGroups: admit,
 		ContentRule: func(string) api.ContentRule { return api.ContentRule{} },
 	}

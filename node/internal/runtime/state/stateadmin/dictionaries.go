@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/sharedstate"
+	"signalbox.internal/node/wire/stateapi"
 	"signalbox.internal/odb"
 )
 
@@ -93,7 +93,7 @@ func compareTables(before, after *odb.DictionarySpec) (lines, added, removed int
 	return lines, added, removed
 }
 
-func (h Handlers) exportDictionary(c *endpoint.Call, in sharedstate.ExportDictionaryInput) (wire.Raw, error) {
+func (h Handlers) exportDictionary(c *endpoint.Call, in stateapi.ExportDictionaryInput) (wire.Raw, error) {
 	types := map[string]string{"": "text/csv; charset=utf-8", "csv": "text/csv; charset=utf-8", "json": "application/json"}
 	if types[in.Format] == "" {
 		return wire.Raw{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter format %.20q; expected csv or json", in.Format)
@@ -111,6 +111,6 @@ func (h Handlers) exportDictionary(c *endpoint.Call, in sharedstate.ExportDictio
 	return wire.Raw{ContentType: types[in.Format], Body: text}, err
 }
 
-func (h Handlers) translate(_ *endpoint.Call, in sharedstate.TranslateInput) (api.Translated, error) {
+func (h Handlers) translate(_ *endpoint.Call, in stateapi.TranslateInput) (api.Translated, error) {
 	return h.Dictionaries.Translate(odb.CleanName(in.Name), in.From, in.To, in.Code)
 }

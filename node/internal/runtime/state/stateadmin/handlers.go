@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/runtime/state"
-	"signalbox.internal/node/wire/sharedstate"
+	"signalbox.internal/node/wire/stateapi"
 )
 
 // KeyValues is the cluster's key/value store. Its errors are [*api.Problem] or [*odb.Error].
@@ -33,12 +33,12 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(sharedstate.ListKeyValues, h.listKeyValues),
-		endpoint.Handle(sharedstate.ShowKeyValue, h.showKeyValue),
-		endpoint.Handle(sharedstate.PutKeyValue, h.putKeyValue),
-		endpoint.Handle(sharedstate.DeleteKeyValue, h.deleteKeyValue),
-		endpoint.Handle(sharedstate.ImportDictionary, h.importDictionary).Before(checkFileSize),
-		endpoint.Handle(sharedstate.ExportDictionary, h.exportDictionary),
-		endpoint.Handle(sharedstate.Translate, h.translate),
+		endpoint.Handle(stateapi.ListKeyValues, h.listKeyValues),
+		endpoint.Handle(stateapi.ShowKeyValue, h.showKeyValue),
+		endpoint.Handle(stateapi.PutKeyValue, h.putKeyValue),
+		endpoint.Handle(stateapi.DeleteKeyValue, h.deleteKeyValue),
+		endpoint.Handle(stateapi.ImportDictionary, h.importDictionary).Before(checkFileSize),
+		endpoint.Handle(stateapi.ExportDictionary, h.exportDictionary),
+		endpoint.Handle(stateapi.Translate, h.translate),
 	}
 }

@@ -4,18 +4,18 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/sharedstate"
+	"signalbox.internal/node/wire/stateapi"
 )
 
-func (h Handlers) listKeyValues(c *endpoint.Call, in sharedstate.ListKeyValuesInput) (api.KeyValues, error) {
+func (h Handlers) listKeyValues(c *endpoint.Call, in stateapi.ListKeyValuesInput) (api.KeyValues, error) {
 	return h.KeyValues.List(c.Context(), in.Prefix, in.After, int(in.Limit))
 }
 
-func (h Handlers) showKeyValue(c *endpoint.Call, in sharedstate.Key) (api.KeyValue, error) {
+func (h Handlers) showKeyValue(c *endpoint.Call, in stateapi.Key) (api.KeyValue, error) {
 	return h.KeyValues.Show(c.Context(), in.Key)
 }
 
-func (h Handlers) putKeyValue(c *endpoint.Call, in sharedstate.PutKeyValueInput) (api.KeyValue, error) {
+func (h Handlers) putKeyValue(c *endpoint.Call, in stateapi.PutKeyValueInput) (api.KeyValue, error) {
 	out, err := h.KeyValues.Put(c.Context(), in.Key, in.Body)
 	if err != nil {
 		return api.KeyValue{}, err
@@ -24,7 +24,7 @@ func (h Handlers) putKeyValue(c *endpoint.Call, in sharedstate.PutKeyValueInput)
 	return out, nil
 }
 
-func (h Handlers) deleteKeyValue(c *endpoint.Call, in sharedstate.Key) (wire.None, error) {
+func (h Handlers) deleteKeyValue(c *endpoint.Call, in stateapi.Key) (wire.None, error) {
 	if err := h.KeyValues.Remove(c.Context(), in.Key); err != nil {
 		return wire.None{}, err
 	}

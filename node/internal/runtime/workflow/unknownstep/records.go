@@ -9,14 +9,14 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/shellword"
 )
 
 // Runs reads the runs of workflows.
 type Runs interface {
-	List(ctx context.Context, q workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)
+	List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)
 	Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error)
 }
 
@@ -42,7 +42,7 @@ func (Steps) RetryAdvice(run string) error {
 	}
 }
 
-// IsOpen returns the function with which [outcomes.Ledger.Prune] asks whether a run may repeat its steps.
+// IsOpen returns the function with which [outcomes.Store.Prune] asks whether a run may repeat its steps.
 func IsOpen(runs Runs) func(ctx context.Context, run string) bool {
 	return func(ctx context.Context, run string) bool {
 		workflow, id, _ := strings.Cut(run, "/")

@@ -13,8 +13,8 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/outcomes"
-	outcomeswire "signalbox.internal/node/wire/outcomes"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -44,14 +44,14 @@ func unknownSteps(run api.WorkflowRun) (records []api.OnceRecord) {
 	return records
 }
 
-// Records lists the stored outcomes; [*outcomes.Ledger] implements it.
+// Records lists the stored outcomes; [*outcomes.Store] implements it.
 type Records interface {
-	List(ctx context.Context, q outcomeswire.ListOnceInput, p content.Permission) (api.List[api.OnceRecord], error)
+	List(ctx context.Context, q outcomeapi.ListOnceInput, p content.Permission) (api.List[api.OnceRecord], error)
 }
 
 // List returns the stored records, followed by the workflow steps with an unknown outcome if q.Lost is set.
 // It does not redact what runs returns.
-func List(ctx context.Context, stored Records, q outcomeswire.ListOnceInput, runs Runs, p content.Permission) (out api.List[api.OnceRecord], err error) {
+func List(ctx context.Context, stored Records, q outcomeapi.ListOnceInput, runs Runs, p content.Permission) (out api.List[api.OnceRecord], err error) {
 	out.Items = []api.OnceRecord{}
 	if !IsKey(q.After) {
 		out, err = stored.List(ctx, q, p)
@@ -61,7 +61,7 @@ func List(ctx context.Context, stored Records, q outcomeswire.ListOnceInput, run
 		return out, err
 	}
 	var steps []api.OnceRecord
-	for parked := (workflows.ListWorkflowRunsInput{State: string(odb.WorkflowParked), Reason: api.ParkedUnknown, Limit: 1000}); ; {
+	for parked := (workflowapi.ListWorkflowRunsInput{State: string(odb.WorkflowParked), Reason: api.ParkedUnknown, Limit: 1000}); ; {
 		page, err := runs.List(ctx, parked)
 		if err != nil {
 			return out, err

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // actionRoute returns the route of an operation that applies an action to runs.
@@ -48,13 +48,13 @@ func (h Handlers) auditRuns(c *endpoint.Call, action string, in api.WorkflowActi
 	what := map[string]string{
 		api.RunSignal: "signal sent", api.RunRetry: "run retried", api.RunSettle: "recorded that the step happened",
 		api.RunCancel: "run canceled", api.RunResume: "run resumed", api.RunMigrate: "run migrated",
-		workflows.Rerun: "run started again", workflows.Close: "run closed", workflows.Extend: "deadline extended",
+		workflowapi.Rerun: "run started again", workflowapi.Close: "run closed", workflowapi.Extend: "deadline extended",
 	}[action]
 	if action == api.RunSettle && in.Fail != "" {
 		what = "recorded that the step did not happen"
 	}
 	until := ""
-	if action == workflows.Extend {
+	if action == workflowapi.Extend {
 		until = in.Until.UTC().Format(time.RFC3339)
 	}
 	c.Notes.Detail = "no run changed"

@@ -7,13 +7,13 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // Runner reads and changes the runs of workflows. Its results are not redacted.
 type Runner interface {
 	Workflows(ctx context.Context) ([]api.Workflow, error)
-	List(ctx context.Context, q workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)
+	List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)
 	Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error)
 	Act(ctx context.Context, action, account string, in api.WorkflowAction) ([]api.WorkflowOutcome, error)
 }
@@ -29,17 +29,17 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(workflows.ListWorkflows, h.listWorkflows),
-		endpoint.Handle(workflows.ListWorkflowRuns, h.listWorkflowRuns),
-		endpoint.Handle(workflows.ShowWorkflowRun, h.showWorkflowRun),
-		h.actionRoute(workflows.SignalWorkflowRuns, api.RunSignal),
-		h.actionRoute(workflows.RetryWorkflowRuns, api.RunRetry),
-		h.actionRoute(workflows.SettleWorkflowRuns, api.RunSettle),
-		h.actionRoute(workflows.CancelWorkflowRuns, api.RunCancel),
-		h.actionRoute(workflows.ResumeWorkflowRuns, api.RunResume),
-		h.actionRoute(workflows.MigrateWorkflowRuns, api.RunMigrate),
-		h.actionRoute(workflows.RerunWorkflowRuns, workflows.Rerun),
-		h.actionRoute(workflows.CloseWorkflowRuns, workflows.Close),
-		h.actionRoute(workflows.ExtendWorkflowRuns, workflows.Extend),
+		endpoint.Handle(workflowapi.ListWorkflows, h.listWorkflows),
+		endpoint.Handle(workflowapi.ListWorkflowRuns, h.listWorkflowRuns),
+		endpoint.Handle(workflowapi.ShowWorkflowRun, h.showWorkflowRun),
+		h.actionRoute(workflowapi.SignalWorkflowRuns, api.RunSignal),
+		h.actionRoute(workflowapi.RetryWorkflowRuns, api.RunRetry),
+		h.actionRoute(workflowapi.SettleWorkflowRuns, api.RunSettle),
+		h.actionRoute(workflowapi.CancelWorkflowRuns, api.RunCancel),
+		h.actionRoute(workflowapi.ResumeWorkflowRuns, api.RunResume),
+		h.actionRoute(workflowapi.MigrateWorkflowRuns, api.RunMigrate),
+		h.actionRoute(workflowapi.RerunWorkflowRuns, workflowapi.Rerun),
+		h.actionRoute(workflowapi.CloseWorkflowRuns, workflowapi.Close),
+		h.actionRoute(workflowapi.ExtendWorkflowRuns, workflowapi.Extend),
 	}
 }

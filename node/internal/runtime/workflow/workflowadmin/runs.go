@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/workflows"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 func (h Handlers) listWorkflows(c *endpoint.Call, _ wire.None) (api.List[api.Workflow], error) {
@@ -16,11 +16,11 @@ func (h Handlers) listWorkflows(c *endpoint.Call, _ wire.None) (api.List[api.Wor
 	return api.List[api.Workflow]{Items: append([]api.Workflow{}, items...)}, err
 }
 
-func (h Handlers) listWorkflowRuns(c *endpoint.Call, in workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
+func (h Handlers) listWorkflowRuns(c *endpoint.Call, in workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
 	return h.List(c.Context(), in)
 }
 
-func (h Handlers) showWorkflowRun(c *endpoint.Call, in workflows.ShowWorkflowRunInput) (api.WorkflowRunDetail, error) {
+func (h Handlers) showWorkflowRun(c *endpoint.Call, in workflowapi.ShowWorkflowRunInput) (api.WorkflowRunDetail, error) {
 	if in.Workflow == "" || in.ID == "" {
 		return api.WorkflowRunDetail{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the query parameters workflow and id are required")
 	}
@@ -51,7 +51,7 @@ func (h Handlers) Show(ctx context.Context, workflow, id string, p content.Permi
 func (h Handlers) runName(workflow, id string) string { return h.Env.Mask(workflow + "/" + id) }
 
 // List returns one page of runs without their content.
-func (h Handlers) List(ctx context.Context, q workflows.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
+func (h Handlers) List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
 	page, err := h.Runner.List(ctx, q)
 	for i := range page.Items {
 		run := api.WorkflowRunDetail{WorkflowRun: page.Items[i]}

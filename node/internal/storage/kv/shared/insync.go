@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
 )
 
@@ -38,8 +38,8 @@ type inSyncRecord struct {
 }
 
 // inSyncEntry returns the ODB metadata entry that stores the in-sync record of a lease term.
-func inSyncEntry(term int64) record.Mark {
-	return record.RedisInSync.For(strconv.FormatInt(term%inSyncEntryCount, 10))
+func inSyncEntry(term int64) smallstate.Mark {
+	return smallstate.RedisInSync.For(strconv.FormatInt(term%inSyncEntryCount, 10))
 }
 
 // readInSyncRecord returns the newest in-sync record whose term is at most maxTerm, or the zero record
@@ -108,7 +108,7 @@ func (set *inSyncSet) write(ctx context.Context, active bool, followers []string
 	err := inSyncEntry(set.term).Save(ctx, set.s.cfg.Leases, r)
 	var current odb.Lease
 	if err == nil {
-		current, err = record.RedisLease.Read(ctx, set.s.cfg.Leases)
+		current, err = smallstate.RedisLease.Read(ctx, set.s.cfg.Leases)
 	}
 	if err == nil && current.Term != set.term {
 		err = fmt.Errorf("the lease has passed from term %d to %d", set.term, current.Term)
@@ -134,7 +134,7 @@ func (set *inSyncSet) maintain(ctx context.Context) {
 	recent, sampled := data.Position().Number, time.Now()
 	for {
 		if set.failed {
-			if _, err := record.RedisLease.Read(ctx, set.s.cfg.Leases); err == nil {
+			if _, err := smallstate.RedisLease.Read(ctx, set.s.cfg.Leases); err == nil {
 				return
 			}
 		} else if err := set.adjust(ctx, candidates); err != nil {
@@ -196,7 +196,7 @@ func (set *inSyncSet) checkBeforeRemoval(ctx context.Context, remaining []string
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), odbTimeout)
 	defer cancel()
-	if _, err := record.RedisLease.Read(ctx, set.s.cfg.Leases); err != nil {
+	if _, err := smallstate.RedisLease.Read(ctx, set.s.cfg.Leases); err != nil {
 		set.failed = true
 		return fmt.Errorf("reach the ODB before removing a follower: %w", err)
 	}

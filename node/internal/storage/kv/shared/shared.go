@@ -14,7 +14,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/platform/record"
+	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/kv/embedded"
 	"signalbox.internal/node/internal/storage/kv/remote"
 	"signalbox.internal/odb"
@@ -91,7 +91,7 @@ type Shared struct {
 func New(cfg Config) *Shared {
 	s := &Shared{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "redis"), left: make(chan struct{}), since: time.Now(), maxLag: maxLag}
 	s.elector = lease.New(lease.Config{
-		Store: cfg.Leases, Name: record.RedisLease.Name(), Holder: cfg.Node, Log: cfg.Log, Wants: s.shouldAcquire, Succeeds: true, // only this process has the node's data file
+		Store: cfg.Leases, Name: smallstate.RedisLease.Name(), Holder: cfg.Node, Log: cfg.Log, Wants: s.shouldAcquire, Succeeds: true, // only this process has the node's data file
 		Work: s.serveAsPrimary,
 	})
 	return s

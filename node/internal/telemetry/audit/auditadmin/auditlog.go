@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/auditlog"
+	"signalbox.internal/node/wire/auditapi"
 	"signalbox.internal/odb"
 )
 
@@ -23,14 +23,14 @@ type Handlers struct{}
 // Routes returns the operations with their handlers.
 func (Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(auditlog.ListAudit, listAudit),
-		endpoint.Handle(auditlog.AuditChain, auditChain),
-		endpoint.Handle(auditlog.AuditRevisions, auditRevisions),
+		endpoint.Handle(auditapi.ListAudit, listAudit),
+		endpoint.Handle(auditapi.AuditChain, auditChain),
+		endpoint.Handle(auditapi.AuditRevisions, auditRevisions),
 	}
 }
 
 // listAudit lists entries, newest first.
-func listAudit(c *endpoint.Call, in auditlog.ListAuditInput) (api.List[odb.AuditEntry], error) {
+func listAudit(c *endpoint.Call, in auditapi.ListAuditInput) (api.List[odb.AuditEntry], error) {
 	var out api.List[odb.AuditEntry]
 	switch in.Outcome {
 	case "", odb.AuditDone, odb.AuditRefused, odb.AuditFailed:
@@ -64,7 +64,7 @@ func listAudit(c *endpoint.Call, in auditlog.ListAuditInput) (api.List[odb.Audit
 
 // auditChain returns entries, oldest first. It reads the head after them, so on the last page
 // the head shows whether entries are missing at the end.
-func auditChain(c *endpoint.Call, in auditlog.ChainInput) (api.AuditPage, error) {
+func auditChain(c *endpoint.Call, in auditapi.ChainInput) (api.AuditPage, error) {
 	entries, err := c.Env.Store.ReadAudit(c.Context(), in.After, int(in.Limit))
 	if err != nil {
 		return api.AuditPage{}, err
@@ -82,7 +82,7 @@ func auditChain(c *endpoint.Call, in auditlog.ChainInput) (api.AuditPage, error)
 
 // auditRevisions returns revisions, oldest first, and the number of the newest one, which it
 // reads after them.
-func auditRevisions(c *endpoint.Call, in auditlog.ChainInput) (api.RevisionPage, error) {
+func auditRevisions(c *endpoint.Call, in auditapi.ChainInput) (api.RevisionPage, error) {
 	revisions, err := c.Env.Store.History(c.Context(), odb.HistoryQuery{After: in.After, Limit: int(in.Limit), Oldest: true})
 	if err != nil {
 		return api.RevisionPage{}, err

@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/internal/ops/clusterview/statusadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/support"
+	"signalbox.internal/node/wire/supportapi"
 )
 
 // The default and the maximum duration of a CPU profile, in seconds.
@@ -56,10 +56,10 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(support.ListSupportParts, h.listParts),
-		endpoint.Handle(support.Support, h.download),
-		endpoint.Handle(support.ListNodeSettings, h.listSettings),
-		endpoint.Handle(support.Profile, h.profile),
+		endpoint.Handle(supportapi.ListSupportParts, h.listParts),
+		endpoint.Handle(supportapi.Support, h.download),
+		endpoint.Handle(supportapi.ListNodeSettings, h.listSettings),
+		endpoint.Handle(supportapi.Profile, h.profile),
 	}
 }
 
@@ -77,7 +77,7 @@ func (h Handlers) listParts(*endpoint.Call, wire.None) (api.List[api.SupportPart
 }
 
 // download returns the bundle. The node stores none of it.
-func (h Handlers) download(c *endpoint.Call, in support.BundleInput) (wire.Raw, error) {
+func (h Handlers) download(c *endpoint.Call, in supportapi.BundleInput) (wire.Raw, error) {
 	parts := h.bundle()
 	for _, name := range in.Without {
 		i := slices.IndexFunc(parts, func(p bundled) bool { return p.Name == name })
@@ -90,7 +90,7 @@ func (h Handlers) download(c *endpoint.Call, in support.BundleInput) (wire.Raw, 
 	return wire.Raw{ContentType: "application/zip", Body: archive}, err
 }
 
-func (h Handlers) profile(c *endpoint.Call, in support.ProfileInput) (wire.Raw, error) {
+func (h Handlers) profile(c *endpoint.Call, in supportapi.ProfileInput) (wire.Raw, error) {
 	seconds := cmp.Or(in.Seconds, defaultProfileSeconds)
 	if seconds > maxProfileSeconds {
 		return wire.Raw{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "seconds %d exceeds the maximum of %d", seconds, maxProfileSeconds)

@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/logs"
+	"signalbox.internal/node/wire/logapi"
 )
 
 // maxLines limits the lines in one response.
@@ -27,11 +27,11 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(logs.Logs, h.lines),
+		endpoint.Handle(logapi.Logs, h.lines),
 	}
 }
 
-func (h Handlers) lines(c *endpoint.Call, in logs.Input) (api.LogLines, error) {
+func (h Handlers) lines(c *endpoint.Call, in logapi.Input) (api.LogLines, error) {
 	switch in.Level {
 	case "", "debug", "info", "warn", "error":
 	default:

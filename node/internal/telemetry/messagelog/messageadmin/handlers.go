@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/messages"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // Messages is the message log of all nodes.
@@ -37,9 +37,9 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(messages.ListMessages, h.listMessages),
-		endpoint.Handle(messages.MessageTimeline, h.messageTimeline),
-		endpoint.Handle(messages.MessageContent, h.messageContent),
-		endpoint.Handle(messages.Trace, h.trace),
+		endpoint.Handle(messageapi.ListMessages, h.listMessages),
+		endpoint.Handle(messageapi.MessageTimeline, h.messageTimeline),
+		endpoint.Handle(messageapi.MessageContent, h.messageContent),
+		endpoint.Handle(messageapi.Trace, h.trace),
 	}
 }

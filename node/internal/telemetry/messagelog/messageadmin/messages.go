@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/messages"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,7 +24,7 @@ func CheckOutcomes(outcomes []string) error {
 	return nil
 }
 
-func (h Handlers) listMessages(c *endpoint.Call, in messages.ListMessagesInput) (api.Messages, error) {
+func (h Handlers) listMessages(c *endpoint.Call, in messageapi.ListMessagesInput) (api.Messages, error) {
 	if err := CheckOutcomes(in.Outcome); err != nil {
 		return api.Messages{}, err
 	}
@@ -50,7 +50,7 @@ func (h Handlers) listMessages(c *endpoint.Call, in messages.ListMessagesInput) 
 	return h.Messages.List(c.Context(), q, SearchPermission(c, &q))
 }
 
-func (h Handlers) messageTimeline(c *endpoint.Call, in messages.MessageTimelineInput) (api.Timeline, error) {
+func (h Handlers) messageTimeline(c *endpoint.Call, in messageapi.MessageTimelineInput) (api.Timeline, error) {
 	timeline, err := h.Messages.Timeline(c.Context(), in.Key)
 	restrictTargets(c, timeline.Calls)
 	return timeline, err
@@ -65,7 +65,7 @@ func (h Handlers) messageContent(c *endpoint.Call, in wire.ID) (api.MessageConte
 
 // trace brings together what the nodes noted, what only their balancers know, and the runs
 // of jobs.
-func (h Handlers) trace(c *endpoint.Call, in messages.TraceInput) (api.Trace, error) {
+func (h Handlers) trace(c *endpoint.Call, in messageapi.TraceInput) (api.Trace, error) {
 	t, err := h.Messages.Trace(c.Context(), in.CID)
 	if err != nil {
 		return api.Trace{}, err

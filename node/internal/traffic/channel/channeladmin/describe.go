@@ -4,11 +4,11 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/traffic/openapi"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) describeChannels(c *endpoint.Call, in channels.DescribeChannelsInput) (wire.Raw, error) {
+func (h Handlers) describeChannels(c *endpoint.Call, in channelapi.DescribeChannelsInput) (wire.Raw, error) {
 	snap, err := c.Readable()
 	if err != nil {
 		return wire.Raw{}, err

@@ -10,11 +10,11 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) listChannelFiles(c *endpoint.Call, in channels.ListChannelFilesInput) (api.ChannelFiles, error) {
+func (h Handlers) listChannelFiles(c *endpoint.Call, in channelapi.ListChannelFilesInput) (api.ChannelFiles, error) {
 	snap, err := c.Readable()
 	if err != nil {
 		return api.ChannelFiles{}, err

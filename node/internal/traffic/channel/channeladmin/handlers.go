@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // Channels reports on the channels of all nodes.
@@ -44,12 +44,12 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(channels.DescribeChannels, h.describeChannels),
-		endpoint.Handle(channels.ListConsumers, h.listConsumers),
-		endpoint.Handle(channels.ResumeConsumer, h.resumeConsumer),
-		endpoint.Handle(channels.ListChannelFiles, h.listChannelFiles),
-		endpoint.Handle(channels.ListTools, h.listTools),
-		endpoint.Handle(channels.LastMessages, h.lastMessages),
+		endpoint.Handle(channelapi.DescribeChannels, h.describeChannels),
+		endpoint.Handle(channelapi.ListConsumers, h.listConsumers),
+		endpoint.Handle(channelapi.ResumeConsumer, h.resumeConsumer),
+		endpoint.Handle(channelapi.ListChannelFiles, h.listChannelFiles),
+		endpoint.Handle(channelapi.ListTools, h.listTools),
+		endpoint.Handle(channelapi.LastMessages, h.lastMessages),
 	}
 }
 

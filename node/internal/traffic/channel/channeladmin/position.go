@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +18,7 @@ type Positions interface {
 	DecidePositionReset(ctx context.Context, channel odb.Definition, id, decision string) error
 }
 
-func (h Handlers) resumeConsumer(c *endpoint.Call, in wire.NameAndBody[channels.PositionDecision]) (none wire.None, err error) {
+func (h Handlers) resumeConsumer(c *endpoint.Call, in wire.NameAndBody[channelapi.PositionDecision]) (none wire.None, err error) {
 	const op = "resume"
 	_, channel, err := c.Find("channel", in.Name)
 	if err != nil {

@@ -9,28 +9,28 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/channels"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) listTools(c *endpoint.Call, in wire.Name) (channels.ChannelTools, error) {
+func (h Handlers) listTools(c *endpoint.Call, in wire.Name) (channelapi.ChannelTools, error) {
 	snap, err := c.Readable()
 	if err != nil {
-		return channels.ChannelTools{}, err
+		return channelapi.ChannelTools{}, err
 	}
 	name := odb.CleanName(in.Name)
 	spec, exists := odb.Find[*odb.ChannelSpec](snap, "channel", name)
 	switch {
 	case !exists:
-		return channels.ChannelTools{}, endpoint.NotFound("channel", name)
+		return channelapi.ChannelTools{}, endpoint.NotFound("channel", name)
 	case spec.Body != odb.BodyMCP:
-		return channels.ChannelTools{}, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "channel %s has no tools, because its body is not mcp", name)
+		return channelapi.ChannelTools{}, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "channel %s has no tools, because its body is not mcp", name)
 	}
 	tools, faults := mcp.Tools(spec, h.Services)
-	out := channels.ChannelTools{Items: []channels.ChannelTool{}, Unavailable: h.unavailableTools(spec, tools, faults)}
+	out := channelapi.ChannelTools{Items: []channelapi.ChannelTool{}, Unavailable: h.unavailableTools(spec, tools, faults)}
 	for _, tool := range tools {
 		info, isService := h.Services.Get(tool.Service)
-		out.Items = append(out.Items, channels.ChannelTool{
+		out.Items = append(out.Items, channelapi.ChannelTool{
 			Name: tool.Name, Description: tool.Description, ReadOnly: tool.Annotations.ReadOnly, Input: tool.InputSchema, Output: tool.OutputSchema,
 			Service: tool.Service, Workflow: tool.Workflow, Undocumented: isService && info.Doc == "",
 		})
@@ -39,13 +39,13 @@ func (h Handlers) listTools(c *endpoint.Call, in wire.Name) (channels.ChannelToo
 }
 
 // unavailableTools returns the listed services that are disabled, or not among the offered tools.
-func (h Handlers) unavailableTools(spec *odb.ChannelSpec, offered []mcp.Tool, faults odb.Faults) (all []channels.UnavailableTool) {
+func (h Handlers) unavailableTools(spec *odb.ChannelSpec, offered []mcp.Tool, faults odb.Faults) (all []channelapi.UnavailableTool) {
 	for i, listed := range spec.MCP.Tools {
 		info, _ := h.Services.Get(listed.Service)
 		if !info.Settings.Disabled && slices.ContainsFunc(offered, func(t mcp.Tool) bool { return t.Service == listed.Service }) {
 			continue
 		}
-		one := channels.UnavailableTool{Service: listed.Service}
+		one := channelapi.UnavailableTool{Service: listed.Service}
 		for _, fault := range faults {
 			if fault.Pointer == fmt.Sprintf("/mcp/tools/%d/service", i) {
 				one.Problem = fault.Message

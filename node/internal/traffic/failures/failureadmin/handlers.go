@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/messages"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // Failures acts on the failed messages of all nodes; *failures.Manager implements it.
@@ -28,8 +28,8 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(messages.ListFailureGroups, h.listFailureGroups),
-		endpoint.Handle(messages.ResendMessages, h.resendMessages),
-		endpoint.Handle(messages.DiscardMessages, h.discardMessages),
+		endpoint.Handle(messageapi.ListFailureGroups, h.listFailureGroups),
+		endpoint.Handle(messageapi.ResendMessages, h.resendMessages),
+		endpoint.Handle(messageapi.DiscardMessages, h.discardMessages),
 	}
 }

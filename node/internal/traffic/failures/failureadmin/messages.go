@@ -8,10 +8,10 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/telemetry/messagelog/messageadmin"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/messages"
+	"signalbox.internal/node/wire/messageapi"
 )
 
-func (h Handlers) listFailureGroups(c *endpoint.Call, in messages.ListFailureGroupsInput) (api.FailureGroups, error) {
+func (h Handlers) listFailureGroups(c *endpoint.Call, in messageapi.ListFailureGroupsInput) (api.FailureGroups, error) {
 	return h.Failures.Groups(c.Context(), api.FailureGroupQuery{Service: in.Service, Cause: in.Cause})
 }
 

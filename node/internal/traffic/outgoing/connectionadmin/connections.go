@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/connections"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/odb"
 )
 
@@ -57,7 +57,7 @@ func (h Handlers) verifyConnection(c *endpoint.Call, in wire.Name) (api.Verifica
 }
 
 // ping contacts the remote system of an outgoing connection.
-func (h Handlers) ping(c *endpoint.Call, in connections.PingInput) (api.Ping, error) {
+func (h Handlers) ping(c *endpoint.Call, in connectionapi.PingInput) (api.Ping, error) {
 	_, def, err := c.Find(in.Kind, in.Name)
 	if err != nil {
 		return api.Ping{}, err

@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
-	"signalbox.internal/node/wire/connections"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,8 +36,8 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(connections.Ping, h.ping),
-		endpoint.Handle(connections.TestConnection, h.testConnection),
-		endpoint.Handle(connections.VerifyConnection, h.verifyConnection),
+		endpoint.Handle(connectionapi.Ping, h.ping),
+		endpoint.Handle(connectionapi.TestConnection, h.testConnection),
+		endpoint.Handle(connectionapi.VerifyConnection, h.verifyConnection),
 	}
 }

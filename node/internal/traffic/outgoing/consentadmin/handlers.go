@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/platform/oauth"
 	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/consents"
+	"signalbox.internal/node/wire/consentapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,22 +26,22 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(consents.ShowConsent, h.show),
-		endpoint.Handle(consents.StartConsent, h.start),
-		endpoint.Handle(consents.FinishConsent, h.finish),
+		endpoint.Handle(consentapi.ShowConsent, h.show),
+		endpoint.Handle(consentapi.StartConsent, h.start),
+		endpoint.Handle(consentapi.FinishConsent, h.finish),
 	}
 }
 
-func (h Handlers) show(c *endpoint.Call, in wire.Name) (consents.Consent, error) {
+func (h Handlers) show(c *endpoint.Call, in wire.Name) (consentapi.Consent, error) {
 	def, err := find(c, in.Name)
 	if err != nil {
-		return consents.Consent{}, err
+		return consentapi.Consent{}, err
 	}
 	status, err := h.Tokens.Status(c.Context(), def)
 	return consentOf(status), err
 }
 
-func (h Handlers) start(c *endpoint.Call, in wire.NameAndBody[consents.ConsentStart]) (api.OIDCFlow, error) {
+func (h Handlers) start(c *endpoint.Call, in wire.NameAndBody[consentapi.ConsentStart]) (api.OIDCFlow, error) {
 	signIn, err := h.signIn(c, in.Name)
 	if err != nil {
 		return api.OIDCFlow{}, err
@@ -54,14 +54,14 @@ func (h Handlers) start(c *endpoint.Call, in wire.NameAndBody[consents.ConsentSt
 	return flow, nil
 }
 
-func (h Handlers) finish(c *endpoint.Call, in wire.NameAndBody[consents.ConsentFinish]) (consents.Consent, error) {
+func (h Handlers) finish(c *endpoint.Call, in wire.NameAndBody[consentapi.ConsentFinish]) (consentapi.Consent, error) {
 	signIn, err := h.signIn(c, in.Name)
 	if err != nil {
-		return consents.Consent{}, err
+		return consentapi.Consent{}, err
 	}
 	status, err := h.Tokens.Finish(c.Context(), signIn, in.Body.Flow, in.Body.Response)
 	if err != nil {
-		return consents.Consent{}, problemOf(err)
+		return consentapi.Consent{}, problemOf(err)
 	}
 	c.Audit("signed in at the OAuth 2 provider", "client_id", signIn.Definition.S.ClientID)
 	return consentOf(status), nil
@@ -91,8 +91,8 @@ func find(c *endpoint.Call, name string) (odb.Named[*odb.SecuritySpec], error) {
 	return odb.Named[*odb.SecuritySpec]{Definition: def, S: spec}, nil
 }
 
-func consentOf(status oauth.Status) consents.Consent {
-	out := consents.Consent{Valid: status.Problem == nil, By: status.By, At: status.At}
+func consentOf(status oauth.Status) consentapi.Consent {
+	out := consentapi.Consent{Valid: status.Problem == nil, By: status.By, At: status.At}
 	if status.Problem != nil {
 		out.Problem, out.Cause = status.Problem.Error(), failure.Classify(status.Problem)
 	}

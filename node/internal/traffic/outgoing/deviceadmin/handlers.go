@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/wire/devices"
+	"signalbox.internal/node/wire/deviceapi"
 	"signalbox.internal/odb"
 )
 
@@ -37,10 +37,10 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(devices.ReadRegisters, h.readRegisters),
-		endpoint.Handle(devices.ParseRegisterList, parseRegisterList),
-		endpoint.Handle(devices.ListSerialPorts, h.listSerialPorts),
-		endpoint.Handle(devices.BrowseConnection, h.browseConnection).Before(noteConnection),
-		endpoint.Handle(devices.GenerateClientCertificate, h.generateClientCertificate),
+		endpoint.Handle(deviceapi.ReadRegisters, h.readRegisters),
+		endpoint.Handle(deviceapi.ParseRegisterList, parseRegisterList),
+		endpoint.Handle(deviceapi.ListSerialPorts, h.listSerialPorts),
+		endpoint.Handle(deviceapi.BrowseConnection, h.browseConnection).Before(noteConnection),
+		endpoint.Handle(deviceapi.GenerateClientCertificate, h.generateClientCertificate),
 	}
 }

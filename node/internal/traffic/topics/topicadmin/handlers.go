@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/purge"
-	topicswire "signalbox.internal/node/wire/topics"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 // Topics are the cluster's durable topics.
@@ -45,9 +45,9 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(topicswire.ListSubscriptions, h.listSubscriptions),
-		endpoint.Handle(topicswire.PurgeSubscription, h.purgeSubscription).Before(noteChannel),
-		endpoint.Handle(topicswire.MoveSubscription, h.moveSubscription),
-		endpoint.Handle(topicswire.Publish, h.publish),
+		endpoint.Handle(topicapi.ListSubscriptions, h.listSubscriptions),
+		endpoint.Handle(topicapi.PurgeSubscription, h.purgeSubscription).Before(noteChannel),
+		endpoint.Handle(topicapi.MoveSubscription, h.moveSubscription),
+		endpoint.Handle(topicapi.Publish, h.publish),
 	}
 }

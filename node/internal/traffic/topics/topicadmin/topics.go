@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
-	topicswire "signalbox.internal/node/wire/topics"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,7 +36,7 @@ func noteChannel(c *endpoint.Call) error {
 	return nil
 }
 
-func (h Handlers) purgeSubscription(c *endpoint.Call, in topicswire.PurgeSubscriptionInput) (api.Purged, error) {
+func (h Handlers) purgeSubscription(c *endpoint.Call, in topicapi.PurgeSubscriptionInput) (api.Purged, error) {
 	remove := h.Topics.Purge
 	if in.Unreadable {
 		remove = h.Queues.PurgeUnreadable
@@ -61,7 +61,7 @@ func (h Handlers) recordPurge(c *endpoint.Call, id string, deleted int64) error 
 	return nil
 }
 
-func (h Handlers) moveSubscription(c *endpoint.Call, in topicswire.MoveSubscriptionInput) (api.MovedBacklog, error) {
+func (h Handlers) moveSubscription(c *endpoint.Call, in topicapi.MoveSubscriptionInput) (api.MovedBacklog, error) {
 	id, channel := in.ID, odb.CleanName(in.Body.Channel)
 	if err := odb.CheckName(channel); err != nil {
 		return api.MovedBacklog{}, odb.Faults{{Pointer: "/channel", Message: err.Error()}}.Err("move backlog", id)

@@ -1,0 +1,170 @@
+package serviceadmin
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/ops/backlog"
+	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/deployplan"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/odb"
+)
+
+// deploy deploys packages and answers when this node runs them.
+func (h Handlers) deploy(c *endpoint.Call, in wire.Body[api.DeployRequest]) (api.Deployed, error) {
+	reason, err := c.Reason(in.Body.Reason)
+	if err != nil {
+		return api.Deployed{}, err
+	}
+	sources, err := deployplan.SourcesOf(in.Body.Packages)
+	if err != nil {
+		return api.Deployed{}, err
+	}
+	var names []string
+	for _, s := range sources {
+		names = append(names, s.Name)
+	}
+	c.About("package", names...)
+	if err := deployplan.MayRun(c, sources...); err != nil {
+		return api.Deployed{}, err
+	}
+	waiting := h.Changes.Backlog.Sample(c.Context(), names...)
+	result, err := h.Deployer.Deploy(c.Context(), deploy.Request{Sources: sources, Actor: c.Actor(), Reason: reason, Force: in.Body.Force, Base: in.Body.Base})
+	if err != nil {
+		return api.Deployed{}, deployplan.Problem(c, err)
+	}
+	return h.deployed(c, result, reason, waiting), nil
+}
+
+// deployed makes the answer and says whether this node runs the new code.
+func (h Handlers) deployed(c *endpoint.Call, result deploy.Result, reason string, waiting backlog.Samples) api.Deployed {
+	out := api.Deployed{Revision: result.Revision, Services: []string{}, Nodes: []api.DeployedNode{}}
+	var names []string
+	changed := false
+	for _, p := range result.Packages {
+		names = append(names, p.Package)
+		out.Services = append(out.Services, p.Services...)
+		changed = changed || p.Changed
+	}
+	out.Package = strings.Join(names, ",")
+	node := api.DeployedNode{Name: c.Env.Node, OK: true}
+	if err := h.inForce(c.Context(), result); err != nil {
+		node.OK, node.Error = false, err.Error()
+	}
+	h.warnOfBacklogs(result, waiting)
+	out.Packages, out.Nodes = deployedOf(result.Packages), append(out.Nodes, node)
+	if changed {
+		c.Audit(serviceapi.TextPackagesDeployed, "revision", result.Revision, "packages", len(names), "first", names[0], "reason", reason)
+		h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: result.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(names)})
+	}
+	return out
+}
+
+// inForce checks that this node runs exactly the code that was deployed.
+func (h Handlers) inForce(ctx context.Context, result deploy.Result) error {
+	ctx, cancel := context.WithTimeout(ctx, changeset.ActivationTimeout)
+	defer cancel()
+	if err := h.Changes.Changed(ctx, result.Revision); err != nil {
+		return fmt.Errorf("revision %d was saved, but this node has not applied it: %w", result.Revision, err)
+	}
+	problems := h.serviceProblems()
+	for _, p := range result.Packages {
+		for _, name := range p.Services {
+			if reason, bad := problems[name]; bad {
+				return fmt.Errorf("service %s: %s", name, reason)
+			}
+			if info, ok := h.Services.Get(name); !ok || info.Hash != p.Hash {
+				return fmt.Errorf("service %s: this node is not running version %.12s", name, p.Hash)
+			}
+		}
+	}
+	return nil
+}
+
+// rollbackService puts an earlier version of the service's package into force.
+func (h Handlers) rollbackService(c *endpoint.Call, in wire.NameAndBody[api.RollbackService]) (api.Deployed, error) {
+	reason, err := c.Reason(in.Body.Reason)
+	if err != nil {
+		return api.Deployed{}, err
+	}
+	name, spec, err := serviceSpec(c, in.Name)
+	if err != nil {
+		return api.Deployed{}, err
+	}
+	hash := in.Body.Hash
+	if hash == "" && spec.Package != "" {
+		if hash, err = h.versionBefore(c, name, spec.Hash); err != nil {
+			return api.Deployed{}, err
+		}
+	}
+	if err := h.checkVersion(c, name, spec, hash); err != nil {
+		return api.Deployed{}, err
+	}
+	if err := h.mayActivate(c, hash); err != nil {
+		return api.Deployed{}, err
+	}
+	waiting := h.Changes.Backlog.Sample(c.Context(), spec.Package)
+	result, err := h.Deployer.Activate(c.Context(), hash, c.Actor(), reason)
+	if err != nil {
+		return api.Deployed{}, deployplan.Problem(c, err)
+	}
+	return h.deployed(c, result, reason, waiting), nil
+}
+
+// versionBefore finds in the change log what the service ran before.
+func (h Handlers) versionBefore(c *endpoint.Call, name, now string) (string, error) {
+	log, err := c.Env.Store.History(c.Context(), odb.HistoryQuery{Kind: "service", Name: name, Limit: 1000})
+	if err != nil {
+		return "", err
+	}
+	for _, r := range log {
+		for _, e := range r.Changes {
+			if e.Kind != "service" || e.Name != name || e.Before == nil {
+				continue
+			}
+			spec, err := odb.Decode("service", e.Before)
+			if err != nil {
+				continue // written by another version of the product
+			}
+			if s, ok := spec.(*odb.ServiceSpec); ok && s.Hash != "" && s.Hash != now {
+				return s.Hash, nil
+			}
+		}
+	}
+	return "", endpoint.Reject(http.StatusConflict, api.CodeConflict, "service %s has no previous version", name)
+}
+
+// warnOfBacklogs adds the warnings about waiting messages to the packages that have changed.
+func (h Handlers) warnOfBacklogs(result deploy.Result, samples backlog.Samples) {
+	for i, p := range result.Packages {
+		for _, name := range p.Services {
+			if info, ok := h.Services.Get(name); ok && p.Changed && info.Hash == p.Hash {
+				result.Packages[i].Warnings = slices.Concat(result.Packages[i].Warnings, samples.Warnings(name, info.Input))
+				for _, s := range h.Changes.Code.RunningServices([]string{name}) {
+					result.Packages[i].Warnings = append(result.Packages[i].Warnings, samples.Redirected(name, s.Uses)...)
+				}
+			}
+		}
+	}
+}
+
+// mayActivate checks that the caller may activate a stored version of a package.
+func (h Handlers) mayActivate(c *endpoint.Call, hash string) error {
+	if c.Caller.Role == odb.Admin {
+		return nil
+	}
+	src, err := h.Deployer.Source(c.Context(), hash)
+	if err != nil {
+		return err
+	}
+	return deployplan.MayRun(c, src)
+}

@@ -1,0 +1,161 @@
+package rehearse
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"regexp"
+	"strings"
+
+	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/rehearsalapi"
+	"signalbox.internal/odb"
+)
+
+// interceptor replaces a host operation in a rehearsal. It runs with the mutex of o, and only while o is running.
+type interceptor func(ctx context.Context, o *observedCall, r request) (any, error)
+
+// request is one use of a host operation.
+type request struct {
+	call      *service.Call
+	operation string
+	args      json.RawMessage
+}
+
+// rehearsalOperations returns the operations of one version. Each that is not listed as harmless is a write, so
+// a new operation cannot have an effect.
+func rehearsalOperations(snap *odb.Snapshot, reads *responses) map[string]service.Operation {
+	chosen := map[string]interceptor{}
+	for name := range reads.external {
+		chosen[name] = intercepted(name, reads.in(snap))
+	}
+	ledger := (&recorder{}).ledger(nil)
+	for name := range ledger {
+		chosen[name] = firstWrite
+	}
+	for _, name := range []string{"integration.checkTable", "integration.hasUnknownMail"} {
+		chosen[name] = unchanged(ledger[name])
+	}
+	for name, op := range state.DefinitionOperations(snap) {
+		chosen[name] = unchanged(op)
+	}
+	maps.Copy(chosen, map[string]interceptor{"integration.begin": beginIntegration, "integration.rehearsed": reportIntegration})
+	all := map[string]service.Operation{}
+	for name, run := range chosen {
+		all[name] = func(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
+			o := callOf(ctx)
+			o.mu.Lock()
+			defer o.mu.Unlock()
+			if !o.isRunning() {
+				return nil, errStopped
+			}
+			if err := checkConnection(reads.change.Before, snap, args); err != nil {
+				return nil, err
+			}
+			return run(ctx, o, request{c, name, args})
+		}
+	}
+	return all
+}
+
+// checkConnection fails an operation on an active connection that the version with snap lacks.
+func checkConnection(active, snap *odb.Snapshot, args json.RawMessage) error {
+	var on struct{ Connection string }
+	_ = json.Unmarshal(args, &on) // the operation rejects invalid arguments
+	_, isActive := active.Get(kindOutgoing, on.Connection)
+	if _, defined := snap.Get(kindOutgoing, on.Connection); isActive && !defined {
+		return service.Errorf(http.StatusInternalServerError, service.CodeNoOut, "outgoing connection %q not found", on.Connection)
+	}
+	return nil
+}
+
+// intercepted returns the replacement of an external operation.
+func intercepted(name string, read interceptor) interceptor {
+	switch name {
+	case "http.request":
+		return func(ctx context.Context, o *observedCall, r request) (any, error) {
+			if isWritingRequest(r.args) {
+				return firstWrite(ctx, o, r)
+			}
+			return read(ctx, o, r)
+		}
+	case "sql.query", "sql.one", "sql.open":
+		return querying(read)
+	case "sql.dialect", "outgoing.describe", "file.list", "file.stat", "file.read", "ldap.search",
+		"cache.get", "kv.get", "kv.keys", "kv.ttl", "kv.range", "kv.length", "kv.field", "kv.fields":
+		return read
+	case "sql.fetch":
+		return fetchRows
+	case "sql.close":
+		return closeCursor
+	case "sql.begin": // until its first write, a transaction has only queries
+		return returning(`{"transaction":"rehearsal"}`)
+	case "sql.commit", "sql.rollback", "cache.made", "once.end":
+		return returning("null")
+	case "cache.begin": // a cached item would hide a change of the code that computes it
+		return returning(`{"found":false,"token":1}`)
+	case "once.begin": // production has already used the sample's key
+		return claiming(`{"found":false,"id":1}`)
+	case "lock.take":
+		return claiming(`{"id":1,"fence":1}`)
+	case "lock.held", "lock.release":
+		return returning("true")
+	case "integration.throttled", "integration.loginRejected":
+		return skipping(rehearsalapi.ReasonReadFailed)
+	case "workflow.start", "workflow.read":
+		return skipping(rehearsalapi.ReasonWorkflow)
+	case "secret.get", "secret.hmac", "secret.verify", "pgp.sign", "pgp.decrypt":
+		return skipping(rehearsalapi.ReasonSecret)
+	case "outgoing.ping", "imap.fetch", "ldap.authenticate", "ldap.dirSync", "modbus.read", "opcua.read", "pgp.encrypt", "pgp.verify":
+		return skipping(rehearsalapi.ReasonOperation) // they are not writes, so stopping there would compare nothing
+	}
+	return firstWrite
+}
+
+func firstWrite(_ context.Context, o *observedCall, r request) (any, error) {
+	return nil, o.stopAtWrite(r.call, r.operation, without(r.args, "transaction"))
+}
+
+func unchanged(op service.Operation) interceptor {
+	return func(ctx context.Context, _ *observedCall, r request) (any, error) { return op(ctx, r.call, r.args) }
+}
+
+func returning(result string) interceptor {
+	return func(context.Context, *observedCall, request) (any, error) { return json.RawMessage(result), nil }
+}
+
+// claiming grants a key or lock without storing it. Its arguments are compared like those of a write.
+func claiming(result string) interceptor {
+	return func(_ context.Context, o *observedCall, r request) (any, error) {
+		return json.RawMessage(result), o.record(r.call, r.operation, r.args)
+	}
+}
+
+func skipping(reason string) interceptor {
+	return func(_ context.Context, o *observedCall, r request) (any, error) {
+		detail := r.operation
+		switch reason {
+		case rehearsalapi.ReasonReadFailed:
+			detail = subjectOf(r.args)
+		case rehearsalapi.ReasonWorkflow:
+			detail = r.call.Service
+		}
+		return nil, o.skip(reason, detail)
+	}
+}
+
+func isWritingRequest(args json.RawMessage) bool {
+	var in struct{ Headers map[string]json.RawMessage }
+	_ = json.Unmarshal(args, &in) // MayHaveEffect is true for invalid arguments
+	for name := range in.Headers {
+		if methodOverride.MatchString(strings.TrimSpace(name)) {
+			return true
+		}
+	}
+	return service.MayHaveEffect("http.request", args, nil, nil)
+}
+
+// methodOverride matches the headers with which some servers treat a GET request as another method.
+var methodOverride = regexp.MustCompile(`(?i)^x-(http-)?method(-override)?$`)

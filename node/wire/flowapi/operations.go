@@ -1,0 +1,20 @@
+// Package flowapi declares the admin operations for the flow map.
+// It is not part of the public Go API.
+package flowapi
+
+import (
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/odb"
+)
+
+// Flow is GET /flow.
+var Flow = wire.Op[wire.None, api.Flow]{
+	ID:      "flow",
+	Method:  http.MethodGet,
+	Path:    "/flow",
+	Role:    odb.Viewer,
+	Summary: "Get the graph of channels, jobs, services, topics and connections, with the recent traffic and backlog of each edge, summed over all responding nodes.",
+}

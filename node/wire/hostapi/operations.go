@@ -1,0 +1,33 @@
+// Package hostapi declares the admin operations for setting up other hosts through a node.
+// It is not part of the public Go API.
+package hostapi
+
+import (
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/odb"
+)
+
+// InspectHost is POST /hosts/inspect.
+var InspectHost = wire.Op[wire.Body[api.InspectHost], api.SetupHost]{
+	ID:      "inspectHost",
+	Method:  http.MethodPost,
+	Path:    "/hosts/inspect",
+	Role:    odb.Admin,
+	Effect:  wire.ReadOnly,
+	Summary: "Describe a host that is waiting for setup. The responding node connects to it and verifies it against the link's fingerprint.",
+}
+
+// ForwardSetup is POST /hosts/setup.
+var ForwardSetup = wire.Op[wire.Body[api.ForwardSetup], api.SetupResult]{
+	ID:      "forwardSetup",
+	Method:  http.MethodPost,
+	Path:    "/hosts/setup",
+	Role:    odb.Admin,
+	Effect:  wire.Destructive,
+	Timeout: 10 * time.Minute,
+	Summary: "Forward a join request to a host that is waiting for setup, to add or replace a node. Responds when the new node is serving, or with a warning after two minutes.",
+}

@@ -1,0 +1,83 @@
+package integrationapi
+
+import (
+	"time"
+
+	"signalbox.internal/node/api/base"
+)
+
+// Counts are a source's records by outcome: read = written + skipped + rejected.
+type Counts struct {
+	Read     int64 `json:"read"`
+	Written  int64 `json:"written"`
+	Skipped  int64 `json:"skipped"`
+	Rejected int64 `json:"rejected" jsonschema:"a record that is resent successfully moves to written or skipped"`
+
+	Removed  int64 `json:"removed,omitempty" jsonschema:"rows that were removed from mirrored tables; they are not records of the source"`
+	Repeated int64 `json:"repeated,omitempty" jsonschema:"records that repeat a table's key with other values than an earlier record of their input; they also count as written or rejected"`
+}
+
+// The values of [Run.State].
+const (
+	RunRunning     = "running"
+	RunDone        = "done"
+	RunFailed      = "failed"
+	RunInterrupted = "interrupted"
+)
+
+// Run is the processing of one message, file or job run, as of its last attempt.
+type Run struct {
+	ID      string    `json:"id"`
+	State   string    `json:"state" jsonschema:"running, done, failed, or interrupted (its node or channel stopped)"`
+	CID     string    `json:"cid" jsonschema:"correlation ID of the last attempt"`
+	Node    string    `json:"node"`
+	File    string    `json:"file,omitempty"`
+	Started time.Time `json:"started"`
+	Updated time.Time `json:"updated" jsonschema:"time of its last progress, or of its end"`
+	Counts  Counts    `json:"counts"`
+	Error   string    `json:"error,omitempty"`
+	Invalid []string  `json:"invalid,omitempty" jsonschema:"lines and reasons of the first 10 invalid records, if several caused its failure"`
+	Missing []string  `json:"missing,omitempty" jsonschema:"expected fields that its input lacked"`
+
+	NotRemoved *NotRemoved `json:"not_removed,omitempty" jsonschema:"why it has removed no rows from its mirrored tables"`
+}
+
+// Activity describes the runs of one integration on all nodes.
+type Activity struct {
+	Total      Counts        `json:"total"`
+	Unresolved int64         `json:"unresolved" jsonschema:"rejected records that await a resend or discard"`
+	Runs       []Run         `json:"runs" jsonschema:"the latest 50, newest first"`
+	Changed    *ChangedInput `json:"changed,omitempty" jsonschema:"present until that input is resolved"`
+}
+
+// ChangedInput reports the last input that lacked expected fields.
+type ChangedInput struct {
+	Missing []string  `json:"missing"`
+	File    string    `json:"file,omitempty"`
+	At      time.Time `json:"at"`
+	Input   string    `json:"input" jsonschema:"ID with which the editor opens that input"`
+}
+
+// RejectedRecord is a record that awaits a resend or discard.
+type RejectedRecord struct {
+	ID        string              `json:"id" jsonschema:"its message ID, with which it is read, corrected, resent and discarded"`
+	Run       string              `json:"run"`
+	At        time.Time           `json:"at"`
+	File      string              `json:"file,omitempty"`
+	Line      int                 `json:"line"`
+	Count     int64               `json:"count" jsonschema:"the number of source records; more than 1 for a group"`
+	Stage     string              `json:"stage" jsonschema:"source, steps.INDEX or targets.NAME"`
+	Reason    string              `json:"reason"`
+	Missing   []string            `json:"missing,omitempty" jsonschema:"expected fields that it lacks"`
+	Keys      map[string][]string `json:"keys,omitempty" jsonschema:"business keys"`
+	Delivered []string            `json:"delivered,omitempty" jsonschema:"targets that have received it, and that a resend skips"`
+	Held      bool                `json:"held,omitempty" jsonschema:"its last resend was held back, because later input has written its key, or may have"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the reason, if it is of a known type"`
+}
+
+// RejectedRecords is a page of rejected records, newest first.
+type RejectedRecords struct {
+	Items []RejectedRecord `json:"items"`
+	Next  string           `json:"next,omitempty" jsonschema:"value of after for the next page; absent on the last page"`
+}

@@ -1,0 +1,84 @@
+// Package keyapi declares the admin operations for the keys that encrypt secrets and gossip.
+// It is not part of the public Go API.
+package keyapi
+
+import (
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/odb"
+)
+
+// ListSecrets is GET /secrets.
+var ListSecrets = wire.Op[wire.None, api.Secrets]{
+	ID:      "listSecrets",
+	Method:  http.MethodGet,
+	Path:    "/secrets",
+	Role:    odb.Viewer,
+	Summary: "List the locations of the configuration's secrets and the keys that encrypt them. Secret values are never returned.",
+}
+
+// RotateKeys is POST /secrets/rotate.
+var RotateKeys = wire.Op[wire.Body[api.RotateKeys], api.Rotation]{
+	ID:      "rotateKeys",
+	Method:  http.MethodPost,
+	Path:    "/secrets/rotate",
+	Role:    odb.Admin,
+	Effect:  wire.Destructive,
+	Timeout: 2 * time.Minute,
+	Summary: "Generate a new key and re-encrypt secrets and stored messages with it, one batch per request. Repeat with the returned key until the rotation is finished.",
+}
+
+// ForgetKeys is POST /secrets/forget.
+var ForgetKeys = wire.Op[wire.Body[api.ForgetKeys], api.ForgottenKeys]{
+	ID:      "forgetKeys",
+	Method:  http.MethodPost,
+	Path:    "/secrets/forget",
+	Role:    odb.Admin,
+	Effect:  wire.Destructive,
+	DryRun:  true,
+	Timeout: 5 * time.Minute,
+	Summary: "Delete all keys except the primary, once the current configuration and the stored messages no longer need them. A dry run reports which earlier revisions still do.",
+}
+
+// GetKeyReplacement is GET /keys/replacement.
+var GetKeyReplacement = wire.Op[wire.None, api.KeyReplacement]{
+	ID:      "getKeyReplacement",
+	Method:  http.MethodGet,
+	Path:    "/keys/replacement",
+	Role:    odb.Viewer,
+	Summary: "Get the progress of the latest replacement of the CA and all shared keys, and the credentials that must be changed separately.",
+}
+
+// ReplaceKeys is POST /keys/replacement.
+var ReplaceKeys = wire.Op[wire.Body[api.ReplaceKeys], api.KeyReplacement]{
+	ID:      "replaceKeys",
+	Method:  http.MethodPost,
+	Path:    "/keys/replacement",
+	Role:    odb.Admin,
+	Effect:  wire.Destructive,
+	Status:  http.StatusAccepted,
+	Summary: "Recover from a compromise: evict nodes, revoke tokens, and replace the CA and all shared keys while the cluster runs. The cluster coordinates the replacement; poll GET for progress.",
+}
+
+// ListGossipKeys is GET /gossip-keys.
+var ListGossipKeys = wire.Op[wire.None, api.List[api.KeyedNode]]{
+	ID:      "listGossipKeys",
+	Method:  http.MethodGet,
+	Path:    "/gossip-keys",
+	Role:    odb.Viewer,
+	Summary: "List the IDs of each node's gossip encryption keys, the active key first.",
+}
+
+// RotateGossipKeys is POST /gossip-keys/rotate.
+var RotateGossipKeys = wire.Op[wire.None, api.KeyRotation]{
+	ID:      "rotateGossipKeys",
+	Method:  http.MethodPost,
+	Path:    "/gossip-keys/rotate",
+	Role:    odb.Admin,
+	Effect:  wire.Destructive,
+	Timeout: 2 * time.Minute,
+	Summary: "Rotate the gossip encryption key: install a new key on all nodes, switch to it and remove the old one, confirming each step before the next.",
+}

@@ -1,0 +1,109 @@
+// Package nodeapi declares the admin operations for nodes, their certificates and the load balancer.
+// It is not part of the public Go API.
+package nodeapi
+
+import (
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/odb"
+)
+
+// Topology is GET /topology.
+var Topology = wire.Op[wire.None, api.Topology]{
+	ID:      "topology",
+	Method:  http.MethodGet,
+	Path:    "/topology",
+	Role:    odb.Viewer,
+	Summary: "Get the cluster topology: nodes, link round-trip time, packet loss and clock skew, reachability, and whether the cluster is partitioned.",
+}
+
+// GetNode is GET /nodes/{name}.
+var GetNode = wire.Op[wire.Name, api.NodeDetail]{
+	ID:      "getNode",
+	Method:  http.MethodGet,
+	Path:    "/nodes/{name}",
+	Role:    odb.Viewer,
+	Summary: "Get a node's self-reported state, connections, live metrics and the definitions it could not activate.",
+}
+
+// SetRotation is PUT /nodes/{name}/rotation.
+var SetRotation = wire.Op[wire.NameAndBody[api.SetRotation], api.Node]{
+	ID:      "setRotation",
+	Method:  http.MethodPut,
+	Path:    "/nodes/{name}/rotation",
+	Role:    odb.Operator,
+	Effect:  wire.Destructive,
+	Summary: "Bring a node online, drain it or put it into maintenance. Returns the node; work lists what is still running there.",
+}
+
+// SetWeight is PUT /nodes/{name}/weight.
+var SetWeight = wire.Op[wire.NameAndBody[api.SetWeight], api.Node]{
+	ID:      "setWeight",
+	Method:  http.MethodPut,
+	Path:    "/nodes/{name}/weight",
+	Role:    odb.Operator,
+	Effect:  wire.Mutating,
+	Summary: "Set a node's relative share of the cluster's requests. Returns the node.",
+}
+
+// RemoveNode is DELETE /nodes/{name}.
+var RemoveNode = wire.Op[wire.Name, wire.None]{
+	ID:      "removeNode",
+	Method:  http.MethodDelete,
+	Path:    "/nodes/{name}",
+	Role:    odb.Admin,
+	Summary: "Permanently evict a node. The other nodes stop communicating with it.",
+}
+
+// RestartNode is POST /nodes/{name}/restart.
+var RestartNode = wire.Op[wire.Name, api.Node]{
+	ID:      "restartNode",
+	Method:  http.MethodPost,
+	Path:    "/nodes/{name}/restart",
+	Role:    odb.Operator,
+	Effect:  wire.Destructive,
+	Summary: "Shut down a node gracefully so that its supervisor restarts it. Returns the node's previous state; its started field changes once the new process is running.",
+}
+
+// Balancer is GET /balancer.
+var Balancer = wire.Op[wire.None, api.Balancer]{
+	ID:      "balancer",
+	Method:  http.MethodGet,
+	Path:    "/balancer",
+	Role:    odb.Viewer,
+	Summary: "Get load balancing status: each node's state, its request metrics and why it receives less than its share, both cluster-wide and as seen by each node.",
+}
+
+// RequestsInput is the input of [RunningRequests] and [FailedRequests].
+type RequestsInput struct {
+	CID string `query:"cid" help:"filter by correlation ID"`
+}
+
+// RunningRequests is GET /balancer/running.
+var RunningRequests = wire.Op[RequestsInput, api.RequestRecords]{
+	ID:      "runningRequests",
+	Method:  http.MethodGet,
+	Path:    "/balancer/running",
+	Role:    odb.Support,
+	Summary: "List in-flight requests on all responding nodes, oldest first.",
+}
+
+// FailedRequests is GET /balancer/failed.
+var FailedRequests = wire.Op[RequestsInput, api.RequestRecords]{
+	ID:      "failedRequests",
+	Method:  http.MethodGet,
+	Path:    "/balancer/failed",
+	Role:    odb.Support,
+	Summary: "List recent requests that were rejected, failed, aborted or retried on another node, or that waited a second or more for a response. Covers all responding nodes, newest first.",
+}
+
+// ListCertificates is GET /certificates.
+var ListCertificates = wire.Op[wire.None, api.Certificates]{
+	ID:      "listCertificates",
+	Method:  http.MethodGet,
+	Path:    "/certificates",
+	Role:    odb.Viewer,
+	Summary: "List the certificate authority, each node's certificates and the configured certificates and PGP keys, with names, serial numbers and expiry dates. Keys are never returned.",
+}

@@ -1,8 +1,0 @@
-package todo
-
-// CodeHeldBack is the error code of a retry or resend whose outdated records were held back. Its message is listed until an
-// operator discards it or overwrites the newer values.
-const CodeHeldBack = "held_back"
-
-// ReasonHeldBack is the [TodoItem.Reason] of such messages.
-const ReasonHeldBack = "held_back"

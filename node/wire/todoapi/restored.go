@@ -1,0 +1,4 @@
+package todoapi
+
+// CodeRestored is the error code of a file whose progress a restore has lost.
+const CodeRestored = "restored"
