@@ -1,14 +1,12 @@
 package app
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -73,11 +71,6 @@ func presented(chain []*x509.Certificate) string {
 		}
 	}
 	return ""
-}
-
-// clusterID returns the fingerprint of a cluster's first CA, which later CAs have in their subject.
-func clusterID(s *tls.ConnectionState) string {
-	return cmp.Or(s.PeerCertificates[0].Issuer.SerialNumber, strings.TrimPrefix(presented(s.PeerCertificates), "sha256:"))
 }
 
 func fingerprintOf(cert *x509.Certificate) string {

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/app/internal/older"
 	"signalbox.internal/app/problem"
 	"signalbox.internal/app/vault"
 	"signalbox.internal/frontend/api"
@@ -42,7 +41,7 @@ func dropped(name string) bool {
 	return strings.HasPrefix(name, "Sec-") || strings.HasPrefix(name, "X-Forwarded-") || strings.HasPrefix(name, "Proxy-")
 }
 
-// pass forwards a request to the cluster's admin API, and emulates the promotion routes that it lacks.
+// pass forwards a request to the cluster's admin API.
 func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 	if err := c.mayPass(r, path); err != nil {
 		return err
@@ -69,15 +68,7 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 	}
 	defer c.leave()
 	limitBody(w, r, size)
-	proxy := c.proxy(path, token) //nolint:contextcheck // check takes it from the request
-	if older.Handles(r.Method, path) {
-		admin, err := c.client(c.via(), token)
-		if err != nil {
-			return err
-		}
-		proxy.Transport = older.Transport{Next: proxy.Transport, Client: admin, ClusterID: clusterID, Now: c.now}
-	}
-	proxy.ServeHTTP(w, r.WithContext(ctx))
+	c.proxy(path, token).ServeHTTP(w, r.WithContext(ctx)) //nolint:contextcheck // check takes it from the request
 	return nil
 }
 

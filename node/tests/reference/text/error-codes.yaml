@@ -648,12 +648,8 @@
       meaning: 'Error: a certificate does not match the private key on the cluster.'
     - code: name_in_use
       meaning: 'Error: another definition or package retains the name.'
-    - code: older_release
-      meaning: 'Risk, in the app: the target does not record promotions. As an error, it names a rename that must be made on the target.'
     - code: possible_duplicate
       meaning: 'Risk: a new or changed channel or job may repeat the work of an existing one.'
-    - code: two_revisions
-      meaning: 'Risk, in the app: an older release gets the code and the definitions in separate revisions.'
     - code: secret_restored
       meaning: 'Risk: a revert restores an earlier secret.'
     - code: security_removed
@@ -689,9 +685,6 @@
     - code: not_here
       status: [403]
       meaning: The route is not proxied to the admin API, because signing in, signing out and claiming a cluster have their own routes.
-    - code: partly_applied
-      status: [424, 502]
-      meaning: A cluster of an older release has, or may have, the promoted code without the definitions. Promote again, or roll back.
     - code: read_only
       status: [403]
       meaning: The saved connection to the cluster is read-only.
