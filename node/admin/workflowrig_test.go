@@ -31,7 +31,7 @@ func (noWorkflows) Act(_ context.Context, action, _ string, _ api.WorkflowAction
 }
 
 // noOutcomes is a ledger without records.
-type noOutcomes struct{ outcomeadmin.Ledger }
+type noOutcomes struct{ outcomeadmin.Store }
 
 func (noOutcomes) List(context.Context, outcomeapi.ListOnceInput, content.Permission) (api.List[api.OnceRecord], error) {
 	return api.List[api.OnceRecord]{Items: []api.OnceRecord{}}, nil

@@ -107,7 +107,7 @@ func integrationHandlers(cfg parts, jobs *jobadmin.Handlers) integrationadmin.Ha
 		Changes:   changes,
 		Inventory: new(inventory.Cache),
 		Jobs:      jobs,
-		Store:     noRuns{},
+		Ledger:    noRuns{},
 		Messages:  messages{},
 		Trials:    trials{},
 		Controls: pause.Store{
