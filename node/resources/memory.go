@@ -67,17 +67,6 @@ func (m Memory) Tune(percent, limit bool) {
 	}
 }
 
-// Machines is how many virtual machines calls may have at a time, of those that the
-// settings allow: an idle one takes up to 2 MiB.
-//
-// Deprecated: the engine measures its virtual machines and admits calls by [Memory.Calls].
-func (m Memory) Machines(set int) int {
-	if m.Calls == 0 {
-		return set
-	}
-	return min(set, max(4, int(m.Calls>>21)))
-}
-
 // State is how many bytes the embedded Redis may take of the Go heap; 0: not bounded.
 func (m Memory) State() int64 { return m.Total / 16 }
 

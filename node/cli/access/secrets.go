@@ -84,8 +84,8 @@ back to one of those revisions, you must set its secrets again.
 Before the keys are deleted, each node re-encrypts the failed messages in its
 message log, so you can still resend them. The stored content of earlier
 successful messages, including successful retries and resends, becomes
-unreadable. If a node cannot re-encrypt its messages or runs an earlier
-release, no key is deleted. A node that is offline retains its old keys.
+unreadable. If a node cannot re-encrypt its messages, no key is deleted. A node
+that is offline retains its old keys.
 
 If a definition cannot be re-encrypted, the command reports it and exits with
 code 1.`,

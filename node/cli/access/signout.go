@@ -88,7 +88,7 @@ func lastUseCell(t api.Token) screen.Cell {
 // noteRemaining reports the tokens that a change of an account did not revoke.
 func (a *app) noteRemaining(ctx context.Context, c *client.Client, name string) {
 	access, err := c.AccountAccess(ctx, name)
-	if err != nil { // nothing remains, the caller has lost access, or the cluster runs an earlier release
+	if err != nil { // nothing remains, or the caller has lost access
 		return
 	}
 	quoted := screen.Clean(shellword.Quote(name))

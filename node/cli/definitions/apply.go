@@ -47,21 +47,11 @@ func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given 
 	if f.merge {
 		return a.applyMerge(ctx, c, f, in)
 	}
-	if f.verifyFor > 0 { // a release without this route cannot verify either
-		if _, err := c.Drift(ctx); command.ExitCode(err) == command.ExitNotFound {
-			return command.Failf(command.ExitFailed, "apply: this cluster's release does not support --verify-for; nothing was changed").Trying("upgrade the cluster")
-		}
-	}
 	request := client.ApplyRequest{
 		Documents: in.documents, Packages: in.packages, FromFolder: in.packages != nil, Source: in.source, Local: in.local,
 		Prune: f.prune, Reason: f.reason, Revision: f.revision, Force: f.force,
 	}
 	applied, err := c.Apply(ctx, request)
-	if lacksSource(err) {
-		request.Source, request.Local = nil, nil
-		in.warnings = append(in.warnings, olderCluster)
-		applied, err = c.Apply(ctx, request)
-	}
 	if err != nil {
 		return in.failed("apply", err)
 	}

@@ -26,9 +26,6 @@ func (a *app) exportProject(ctx context.Context, c *client.Client, dir string, k
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
-	if len(keys) > 0 && p.Source == nil {
-		return command.Failf(command.ExitFailed, "export: this cluster's release exports only whole projects").Trying("upgrade the cluster")
-	}
 	export := folder.Export{Source: p.Source, Definitions: p.Definitions, Overwrite: overwrite}
 	for _, pkg := range p.Packages {
 		if len(pkg.Services) == 0 {

@@ -26,8 +26,6 @@ the project are copied, including renames. Changes on the cluster are retained,
 and so are its addresses, credentials and own settings. If both changed, nothing
 is applied and the exit code is 4; decide with --take or --keep.`
 
-const olderCluster = "this cluster's release does not record promotions, so it cannot warn about local changes that the project overwrites"
-
 func addAnswerFlags(cmd *cobra.Command, answers *api.MergeAnswers, taken string) {
 	cmd.Flags().StringArrayVar(&answers.Take, "take", nil, "use "+taken+" value for KIND/NAME[/FIELD] or package/NAME; all settles conflicts only (repeatable)")
 	cmd.Flags().StringArrayVar(&answers.Keep, "keep", nil, "use the cluster's current value; accepts the same names as --take (repeatable)")
@@ -35,12 +33,6 @@ func addAnswerFlags(cmd *cobra.Command, answers *api.MergeAnswers, taken string)
 
 func (f *fileFlags) mergeRequest(in input) api.MergeRequest {
 	return api.MergeRequest{Source: *in.source, Documents: in.documents, Local: in.local, Packages: in.packages, FromFolder: true, Answers: f.answers, Prune: f.prune, Untracked: f.untracked}
-}
-
-// lacksSource reports whether an older release has rejected the source of a request.
-func lacksSource(err error) bool {
-	p, ok := errors.AsType[*client.Problem](err)
-	return ok && slices.ContainsFunc(p.Errors, func(f odb.Fault) bool { return f.Pointer == "/source" })
 }
 
 // mergeOutput is the JSON output of a merge or revert.
@@ -66,8 +58,6 @@ func (a *app) mergeFailed(in input, op string, err error) error {
 		if err := a.showMerge(in, mergeOutput{Merge: plan}); err != nil {
 			return err
 		}
-	} else if ok && p.Code == client.CodeNotFound && in.source != nil {
-		return command.Failf(command.ExitFailed, "%s: %w", op, err).Trying("upgrade the cluster; earlier releases do not support --merge")
 	}
 	return in.failed(op, err)
 }

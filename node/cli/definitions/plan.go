@@ -94,11 +94,6 @@ the plan shows their changes as a unified diff.` + mergeLong + rehearseLong,
 			}
 			request := client.PlanRequest{Documents: in.documents, Packages: in.packages, FromFolder: in.packages != nil, Source: in.source, Local: in.local, Prune: files.prune}
 			p, err := c.Plan(ctx, request)
-			if lacksSource(err) {
-				request.Source, request.Local = nil, nil
-				in.warnings = append(in.warnings, olderCluster)
-				p, err = c.Plan(ctx, request)
-			}
 			if err != nil {
 				return in.failed("plan", err)
 			}

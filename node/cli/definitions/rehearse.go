@@ -48,10 +48,6 @@ func (a *app) planAndRehearse(ctx context.Context, c *client.Client, f *fileFlag
 	request.Digest, request.Revision = out.Digest, out.Revision
 	start := wire.Body[rehearsalapi.Request]{Body: rehearsalapi.Request{Merge: &request, WithoutReads: new(!f.reads)}}
 	r, err := client.Call(ctx, c, rehearsalapi.StartRehearsal, start)
-	if command.ExitCode(err) == command.ExitNotFound {
-		return out, command.Failf(command.ExitFailed, "this cluster's release does not support --rehearse; nothing was changed").
-			Trying("upgrade the cluster, or omit --rehearse")
-	}
 	if err != nil {
 		return out, err
 	}

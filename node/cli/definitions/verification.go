@@ -56,9 +56,6 @@ func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in in
 	for _, item := range v.Items {
 		a.Err.Line("%-12s  %s: %s", item.Result, screen.Clean(item.Kind+"/"+item.Name), describeOutcomes(item))
 	}
-	if v.Result == api.VerificationPassed && !v.CountsWork {
-		a.Warn("this cluster's release verifies only calls; check signalbox workflows and signalbox integrations for parked runs and rejected records")
-	}
 	if revision == 0 && v.Result == api.VerificationPassed { // those calls say nothing about these files
 		v.Result, v.Reason, v.Detail = api.NotVerified, api.ReasonNothingToCount, "nothing changed"
 	}

@@ -109,9 +109,6 @@ trace".`,
 			if err != nil {
 				return fmt.Errorf("list messages: %w", err)
 			}
-			if q.Key != "" && page.Scope == nil { // the node ignored the filter
-				return command.Failf(command.ExitFailed, "list messages: the node's release does not support --key; upgrade it")
-			}
 			return a.Show(wholeMessages(page.Items), func(o *screen.Screen) { messageTable(o, page, q.Unresolved) })
 		}),
 	}

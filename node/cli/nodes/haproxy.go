@@ -115,9 +115,6 @@ func speaking(nodes []client.Node, certificates []client.NodeCertificate, only b
 			continue
 		}
 		shown := certificates[at].Serves
-		if t := certificates[at].Traffic; t != nil {
-			shown = append([]client.Certificate{*t}, shown...) // all that an older node tells of
-		}
 		nodes[i].Traffic = "http://" + address
 		if slices.ContainsFunc(shown, func(c client.Certificate) bool { return only || !strings.HasPrefix(c.Source, "certificate/") }) {
 			nodes[i].Traffic = "https://" + address

@@ -58,15 +58,14 @@ func TestHAProxySpeaksAsNodes(t *testing.T) {
 	}
 	certificates := []client.NodeCertificate{
 		served("plain"), served("defined", "certificate/a"), served("files", "certificate/a", "/etc/ssl/a.pem"),
-		{Node: "older", Traffic: &client.Certificate{}},
 		{Node: "silent", Error: "no answer"},
 	}
 	for only, want := range map[bool]string{
-		false: "http://plain http://defined https://files https://older https://silent",
-		true:  "http://plain https://defined https://files https://older https://silent",
+		false: "http://plain http://defined https://files https://silent",
+		true:  "http://plain https://defined https://files https://silent",
 	} {
 		var nodes []client.Node
-		for _, name := range []string{"plain", "defined", "files", "older", "silent"} {
+		for _, name := range []string{"plain", "defined", "files", "silent"} {
 			nodes = append(nodes, client.Node{Name: name, Traffic: "https://" + name})
 		}
 		var got []string

@@ -29,7 +29,7 @@ func newNodes(a *app) *cobra.Command {
              holds the floating address, if one is configured
   REVISION   the configuration revision that the node is running
   WORK       running work of every kind, which -o json names; unknown for a node
-             that does not respond or runs an earlier release
+             that does not respond
   REASON     why the node is not up or not ready
 
 Revisions differ while a change is propagating. "signalbox status" shows whether

@@ -12,7 +12,6 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/cli/internal/earlierwork"
 	"signalbox.internal/node/cli/screen"
 )
 
@@ -50,8 +49,7 @@ current node to rotation; the remaining nodes are not restarted.
 A node restarts only when its running work has finished or moved to another
 node: requests, messages, files, job runs and workflow steps. With --interrupt,
 the restart waits only for requests. Other work that outlasts the node's
-drain_timeout is then canceled, and may run again. A node with an earlier
-release always restarts that way.
+drain_timeout is then canceled, and may run again.
 
 The restart stops at the first node that fails. A node that does not drain in
 time is put back online without being restarted, and its work is named. A node
@@ -107,12 +105,8 @@ type restarter struct {
 
 func (r *restarter) run(ctx context.Context, names []string) error {
 	var now client.RollingRestart
-	err := r.call(func(c *client.Client) error {
-		supported, err := earlierwork.Check(ctx, r.a.App, c, r.given.interrupt)
-		if err != nil {
-			return err
-		}
-		in := client.BeginRestart{Nodes: names, TimeoutSeconds: int64(r.given.timeout / time.Second), Interrupt: r.given.interrupt && supported}
+	err := r.call(func(c *client.Client) (err error) {
+		in := client.BeginRestart{Nodes: names, TimeoutSeconds: int64(r.given.timeout / time.Second), Interrupt: r.given.interrupt}
 		now, err = c.BeginRestart(ctx, in)
 		return err
 	})

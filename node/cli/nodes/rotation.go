@@ -34,8 +34,7 @@ node. The node stays drained, even across restarts, until you run
 
 With --wait, the command names the running work and returns when all of it has
 finished and its results are stored. Stopping the node then repeats nothing.
-Requests that the node forwards to other nodes are not counted. A node with an
-earlier release reports only its requests; its other work is unknown.`,
+Requests that the node forwards to other nodes are not counted.`,
 		example: `  signalbox nodes drain node-2 --wait
   signalbox nodes drain node-2 --wait --timeout 30s -o json`,
 		end: "maximum time to wait for running work",
@@ -87,9 +86,6 @@ func newRotation(a *app, u rotationUse) *cobra.Command {
 			}
 			if wait && u.to != odb.Online {
 				a.noteReadings(ctx, c, n.Name)
-			}
-			if u.to != odb.Online && n.Work == nil && !n.Started.IsZero() {
-				a.Note("An earlier release reports only requests. Stopping %s cancels other work that outlasts its drain_timeout.", screen.Clean(n.Name))
 			}
 			return a.Show(n, func(o *screen.Screen) {
 				o.Line("%s is %s, %s, with %s", screen.Clean(n.Name), n.Rotation, screen.Pick(n.Ready, "accepting requests", "not accepting requests"), describeWork(n.Work, n.InFlight))

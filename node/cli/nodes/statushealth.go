@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/cli/screen"
 )
 
-// healthTable prints the state and the findings. A node of an earlier release reports none.
+// healthTable prints the state and the findings.
 func healthTable(o *screen.Screen, h *client.ClusterHealth) {
 	if h == nil {
 		return

@@ -32,11 +32,8 @@ func isIdle(n client.Node) bool {
 
 // drainingText describes what a restart is waiting for.
 func drainingText(s client.RestartStep, interrupt bool) string {
-	switch {
-	case interrupt && s.Work != nil && s.Work.Count > 0:
+	if interrupt && s.Work != nil && s.Work.Count > 0 {
 		return "interrupting " + screen.Clean(s.Work.Describe())
-	case s.Work == nil && !s.WorkUnknown: // an earlier release coordinates
-		return screen.Plural(s.InFlight, "request") + " in flight"
 	}
 	return describeWork(s.Work, s.InFlight)
 }

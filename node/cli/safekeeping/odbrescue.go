@@ -3,9 +3,7 @@ package safekeeping
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -84,7 +82,7 @@ func showPausedRuns(o *screen.Screen, done client.RescuedODB) {
 	}
 }
 
-// confirmRescue asks for the cluster's name. A stopped node or an earlier release reports none.
+// confirmRescue asks for the cluster's name. A stopped node reports none.
 func (a *app) confirmRescue(plan client.RescuedODB) error {
 	if plan.Cluster == "" || !command.IsTerminal(a.Env.Stdin) {
 		return a.Confirm("continue from the replica on " + plan.Node)
@@ -101,26 +99,11 @@ func (a *app) confirmRescue(plan client.RescuedODB) error {
 // one. cluster is the name from the plan.
 func (a *app) rescue(ctx context.Context, dry bool, cluster string) (done client.RescuedODB, err error) {
 	err = a.onODB(func(c *client.Client) (err error) {
-		if cluster != "" {
-			done, err = c.RescueODB(ctx, client.RescueODB{Cluster: cluster})
-			return err
-		}
 		if dry {
 			done, err = c.PlanRescue(ctx)
-			if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusMethodNotAllowed {
-				return err
-			}
-		}
-		// An earlier release requires the responding node's ID.
-		g, err := c.ODBGroup(ctx)
-		if err != nil {
 			return err
 		}
-		for _, m := range g.Members {
-			if m.Local {
-				done, err = c.RescueODB(ctx, client.RescueODB{Node: m.ID, DryRun: dry})
-			}
-		}
+		done, err = c.RescueODB(ctx, client.RescueODB{Cluster: cluster})
 		return err
 	}, func(s *placement.Stopped) (err error) {
 		done, err = s.ForceRecovery(ctx, dry)

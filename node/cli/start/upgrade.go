@@ -12,7 +12,6 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/cli/internal/earlierwork"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/platform/datadir"
 )
@@ -27,8 +26,7 @@ migrated only after the switch is final.
 Running work finishes first, or moves to another node. Meanwhile the node serves
 requests, but starts no job run, workflow step or queued message. If work remains
 after --work-timeout, the upgrade fails and names it. With --interrupt, work that
-outlasts drain_timeout is canceled instead, and may run again. A node with an
-earlier release always does that.
+outlasts drain_timeout is canceled instead, and may run again.
 
 While the new process starts, requests go to other nodes or wait for it, and the node applies no
 configuration changes and consumes no messages. If the directory contains several
@@ -52,6 +50,9 @@ healthy, or its running work outlasts --timeout, all members return to their pre
 The cluster performs that upgrade, so it continues if this command exits.
 --status shows its progress, and --abort rolls it back. With --wait, the command
 also waits until every node is up and at the latest revision.`
+
+// defaultWorkTimeout is also the default of the admin API.
+const defaultWorkTimeout = 5 * time.Minute
 
 // upgradeEvery is how often a node is asked how far it is.
 const upgradeEvery = 100 * time.Millisecond
@@ -99,7 +100,7 @@ func newUpgrade(a *app) *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.DurationVar(&given.timeout, "timeout", 30*time.Second, "maximum time for the new binary to become ready; with --cluster, for each step of a member, and 5m by default")
-	f.DurationVar(&given.workTimeout, "work-timeout", 5*time.Minute, "maximum time to wait for running work in a local upgrade")
+	f.DurationVar(&given.workTimeout, "work-timeout", defaultWorkTimeout, "maximum time to wait for running work in a local upgrade")
 	f.BoolVar(&given.interrupt, "interrupt", false, "cancel work that outlasts drain_timeout instead of waiting for it")
 	f.BoolVar(&given.cluster, "cluster", false, "upgrade all nodes and witnesses to signed binaries")
 	f.BoolVar(&given.wait, "wait", false, "after a cluster upgrade, wait until every node is up and at the latest revision")
@@ -177,13 +178,9 @@ func (u *upgrader) run(ctx context.Context, file string) (upgradedNode, error) {
 	defer c.Close()
 	out := upgradedNode{Node: shownName(u.dir, u.a.Env.LookupEnv)}
 	u.say("%s: checking %s …", out.Node, file)
-	supported, err := earlierwork.Check(ctx, u.a.App, c, u.given.interrupt)
-	if err != nil {
-		return out, err
-	}
-	in := client.BeginUpgrade{File: file, TimeoutSeconds: int64(u.given.timeout.Seconds())}
-	if supported {
-		in.Interrupt, in.WorkTimeoutSeconds = u.given.interrupt, int64(u.given.workTimeout.Seconds())
+	in := client.BeginUpgrade{File: file, TimeoutSeconds: int64(u.given.timeout.Seconds()), Interrupt: u.given.interrupt}
+	if u.given.workTimeout != defaultWorkTimeout { // the node may have any release, and rejects fields that it does not know
+		in.WorkTimeoutSeconds = int64(u.given.workTimeout.Seconds())
 	}
 	if out.Upgrade, err = c.BeginUpgrade(ctx, in); err != nil {
 		return out, err

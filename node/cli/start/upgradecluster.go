@@ -12,7 +12,6 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/cli/internal/earlierwork"
 	"signalbox.internal/node/cli/screen"
 )
 
@@ -92,11 +91,7 @@ func (u *clusterUpgrader) start(ctx context.Context, files []string) (now client
 			now, err = c.AbortClusterUpgrade(ctx)
 			return err
 		}
-		supported, err := earlierwork.Check(ctx, u.App, c, u.given.interrupt)
-		if err != nil {
-			return err
-		}
-		in := client.BeginClusterUpgrade{TimeoutSeconds: int64(u.given.timeout / time.Second), Interrupt: u.given.interrupt && supported}
+		in := client.BeginClusterUpgrade{TimeoutSeconds: int64(u.given.timeout / time.Second), Interrupt: u.given.interrupt}
 		for i, file := range files {
 			u.Note("Uploading %s …", screen.Clean(file))
 			binary, err := uploadBinary(ctx, c, file, signatures[i])

@@ -3,8 +3,6 @@ package operations_test
 import (
 	"bytes"
 	"crypto/ed25519"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/pem"
 	"fmt"
 	"io"
@@ -223,7 +221,6 @@ func TestPausedCopyContactsNoPartner(t *testing.T) {
 	if _, err := n.API.RunJob(ctx, "tick", nil); err == nil {
 		t.Error("a manual run was accepted")
 	}
-	expectOlderReleaseRejected(t, n)
 	awaitRun(t, n, odb.RunSkipped)
 	if runs := runsIn(t, n, odb.RunDone); runs > 0 {
 		t.Errorf("the job ran %d times", runs)
@@ -262,22 +259,6 @@ func awaitRun(t *testing.T, n *nodetest.Node, state odb.RunState) {
 		}
 		return nil
 	})
-}
-
-// expectOlderReleaseRejected sends a join request without the header of current releases.
-func expectOlderReleaseRejected(t *testing.T, n *nodetest.Node) {
-	t.Helper()
-	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(kittest.Must(os.ReadFile(n.CA))(t))
-	older := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}}
-	response, err := older.Post(n.Control+"/api/v1/join", "application/json", strings.NewReader("{}"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer response.Body.Close()
-	if body, _ := io.ReadAll(response.Body); !bytes.Contains(body, []byte("the cluster is paused")) {
-		t.Errorf("an older release got %s", body)
-	}
 }
 
 func TestMessagesWaitForPausedConnections(t *testing.T) {

@@ -134,9 +134,9 @@ func TestPartitionWithASharedODBHasOneCoordinator(t *testing.T) {
 	})
 }
 
-func TestReadOnlyODBAndOldPeersDoNotSilenceAlerts(t *testing.T) {
+func TestReadOnlyODBAndCrashedPeersDoNotSilenceAlerts(t *testing.T) {
 	simulate(t, "a b c d", func(w *world) {
-		w.set(func() { w.old["a"], w.readOnly = true, true })
+		w.set(func() { w.readOnly = true })
 		w.crash("a")
 		w.crash("d")
 		w.find(down("erp"))

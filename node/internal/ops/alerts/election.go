@@ -31,7 +31,7 @@ type status struct {
 	HasODB bool `json:"has_odb"`
 	Active bool `json:"active"` // it is the coordinator, or has state to hand over
 
-	WithODB time.Duration `json:"with_odb,omitempty"` // how long it has had the ODB; 0 from an older release
+	WithODB time.Duration `json:"with_odb,omitempty"` // how long it has had the ODB
 
 	node    member.View
 	at      time.Time
@@ -78,11 +78,10 @@ func (m *Manager) probe(ctx context.Context, lowerOnly bool) (all []status) {
 		asked.Go(func() {
 			s := status{node: v, at: m.now()}
 			err := m.cfg.Nodes.Ask(ctx, v, statusPath, nil, &s)
-			refusal, _ := errors.AsType[*peer.Refusal](err)
 			mu.Lock()
 			defer mu.Unlock()
 			switch last, known := m.statuses[v.ID]; {
-			case err == nil, refusal != nil && refusal.Status == http.StatusNotFound: // a release without alerts is never ready
+			case err == nil:
 				m.statuses[v.ID], all = s, append(all, s)
 			case ctx.Err() != nil && known && m.now().Sub(last.at).Abs() < silenceGrace:
 				all = append(all, last)

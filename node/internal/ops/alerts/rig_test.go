@@ -42,7 +42,6 @@ type world struct {
 	snapshot         *odb.Snapshot
 	isolated         map[string]bool // from the other nodes
 	noODB            map[string]bool
-	old              map[string]bool          // runs a release without alerts
 	offline          map[string]bool          // reaches no notifier
 	findsAlone       map[string][]api.Finding // replaces health on a node
 	connections      []outgoing.Health
@@ -80,7 +79,7 @@ func simulate(t *testing.T, ids string, test func(w *world)) {
 	testkit.Bubble(t, func(t *testing.T) {
 		w := &world{
 			t: t, ids: strings.Fields(ids), nodes: map[string]*simNode{}, dirs: map[string]string{},
-			isolated: map[string]bool{}, noODB: map[string]bool{}, old: map[string]bool{}, marks: map[string]string{},
+			isolated: map[string]bool{}, noODB: map[string]bool{}, marks: map[string]string{},
 			offline: map[string]bool{}, findsAlone: map[string][]api.Finding{},
 		}
 		w.define(map[string]string{"hook": ""})
@@ -300,12 +299,10 @@ func (e environment) call(ctx context.Context, do func() error) error {
 }
 
 func (e environment) Ask(ctx context.Context, v member.View, path string, in, out any) error {
-	var cut, old bool
-	e.set(func() { cut, old = e.isolated[e.id] || e.isolated[v.ID], e.old[v.ID] })
+	var cut bool
+	e.set(func() { cut = e.isolated[e.id] || e.isolated[v.ID] })
 	other := e.node(v.ID)
 	switch {
-	case old:
-		return errors.Join(&peer.Refusal{Status: http.StatusNotFound})
 	case other == nil || e.node(e.id) == nil:
 		return errors.New("connection refused")
 	case cut:

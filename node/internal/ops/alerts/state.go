@@ -53,11 +53,11 @@ type incident struct {
 	Fired     time.Time `json:"fired"`
 
 	Affected *api.Affected `json:"affected,omitempty"` // never changes either
-	// Witnesses names the nodes that found the condition, unless all did. An older node drops it.
+	// Witnesses names the nodes that found the condition, unless all did.
 	Witnesses []string `json:"witnesses,omitempty"`
 
 	// Unconfirmed marks an incident that a node without the ODB has fired, until [Manager.review] has decided
-	// on it. It is never stored in the ODB. An older node ignores it, and sends the incident.
+	// on it. It is never stored in the ODB.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 
 	Resolved     time.Time            `json:"resolved,omitzero"`

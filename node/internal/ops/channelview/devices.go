@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/http"
 	"regexp"
 	"strings"
 
@@ -54,9 +53,6 @@ func onNode[In, Out any](ctx context.Context, to nodeRoute, in In, own func(cont
 	}
 	err = to.nodes.Ask(ctx, node, to.path, in, &out)
 	if refusal, ok := errors.AsType[*peer.Refusal](err); ok {
-		if refusal.Status == http.StatusNotFound {
-			return out, errors.New("it runs an earlier release; upgrade it")
-		}
 		return out, errors.New(refusal.Reason)
 	}
 	return out, err

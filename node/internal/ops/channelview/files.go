@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
@@ -24,10 +23,7 @@ func (v View) Files(ctx context.Context, q connector.FileQuery) api.ChannelFiles
 	var out api.ChannelFiles
 	var processing, waiting, failed []nodeList
 	for _, r := range peer.AskAll(ctx, v.Nodes, filesPath, q, own) {
-		refusal, _ := errors.AsType[*peer.Refusal](r.Err)
 		switch node := r.Node.Name; {
-		case refusal != nil && refusal.Status == http.StatusNotFound:
-			out.Errors = append(out.Errors, fmt.Sprintf("node %s runs an earlier release, which cannot list files", node))
 		case r.Err != nil:
 			out.Errors = append(out.Errors, fmt.Sprintf("node %s did not respond: %v", node, r.Err))
 		case r.Answer == nil:

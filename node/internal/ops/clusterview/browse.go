@@ -3,12 +3,9 @@ package clusterview
 import (
 	"cmp"
 	"context"
-	"errors"
-	"net/http"
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -34,11 +31,7 @@ func (c *Cluster) Browse(ctx context.Context, connection string, revision int64,
 	if v.Local {
 		return c.browseLocally(ctx, query)
 	}
-	err = c.cfg.Nodes.Ask(ctx, v, "/browse", query, &page)
-	if refusal, ok := errors.AsType[*peer.Refusal](err); ok && refusal.Status == http.StatusNotFound {
-		err = errors.New("its release cannot browse; upgrade it")
-	}
-	if err != nil {
+	if err := c.cfg.Nodes.Ask(ctx, v, "/browse", query, &page); err != nil {
 		return page, odb.Errorf(odb.Unavailable, op, q.Node, "%w", err)
 	}
 	return page, nil

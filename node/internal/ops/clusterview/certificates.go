@@ -35,14 +35,14 @@ func (c *Cluster) Certificates(ctx context.Context) api.Certificates {
 // nodeCertificates is one node's response.
 type nodeCertificates struct {
 	api.NodeCertificate
-	Configured []api.ConfiguredCertificate `json:"configured"` // nil from an earlier release
+	Configured []api.ConfiguredCertificate `json:"configured"` // never nil, which the previous release takes for no report
 }
 
 // mergeConfigured lists each certificate once, with its nodes unless all have it.
 func mergeConfigured(replies []peer.Reply[nodeCertificates]) (all []api.ConfiguredCertificate) {
 	reporting := 0
 	for _, r := range replies {
-		if r.Err != nil || r.Answer.Configured == nil {
+		if r.Err != nil {
 			continue
 		}
 		reporting++

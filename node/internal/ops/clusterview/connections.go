@@ -120,7 +120,7 @@ func mergeTwo(a, b api.Connection, worse int) api.Connection {
 	if worse > 0 || worse == 0 && b.Since.Before(a.Since) {
 		a = b
 	}
-	if !newest.ErrorAt.IsZero() { // an earlier release reports no time
+	if !newest.ErrorAt.IsZero() {
 		a.Error, a.ErrorAt, a.Cause = newest.Error, newest.ErrorAt, newest.Cause
 	}
 	a.DownOn = downOn

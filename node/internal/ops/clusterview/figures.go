@@ -2,6 +2,7 @@ package clusterview
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -97,12 +98,12 @@ func gatherOf[T any](ctx context.Context, nodes *peer.Nodes, path string, in any
 
 // ownRequests is what the channels of this node did in the last minute.
 func (c *Cluster) ownRequests(context.Context) stats.Recent {
-	return c.cfg.Recorder.Recent(stats.Channel).ToLegacy()
+	return c.cfg.Recorder.Recent(stats.Channel)
 }
 
 // ownSeries is what this node counted of services and channels.
 func (c *Cluster) ownSeries(context.Context) []stats.Series {
-	return stats.ToLegacy(c.cfg.Recorder.Series())
+	return slices.DeleteFunc(c.cfg.Recorder.Series(), func(s stats.Series) bool { return s.Scope != stats.Service && s.Scope != stats.Channel })
 }
 
 // requests is what the channels of all nodes did in the last minute.

@@ -33,7 +33,7 @@ type hello struct {
 	Started     time.Time      `json:"started"`     // its process
 	Supervised  bool           `json:"supervised"`
 	Certificate time.Time      `json:"certificate"` // its end
-	Scheme      string         `json:"scheme"`      // that its traffic port speaks; empty in a program that does not say
+	Scheme      string         `json:"scheme"`      // that its traffic port speaks
 
 	ProxyProtocol string        `json:"proxy_protocol,omitempty"`
 	Floating      *api.Floating `json:"floating,omitempty"`
@@ -41,7 +41,7 @@ type hello struct {
 	Files []api.FileProgress `json:"files,omitempty"`
 
 	Resources *api.NodeResources `json:"resources,omitempty"`
-	Work      *base.RunningWork  `json:"work,omitempty"` // nil from an earlier release
+	Work      *base.RunningWork  `json:"work,omitempty"`
 }
 
 // hello tells how this node is.

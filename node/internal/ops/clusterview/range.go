@@ -41,7 +41,7 @@ func (c *Cluster) Figures(ctx context.Context, q api.FiguresQuery) (api.FiguresR
 	ask := timeseries.Query{Key: stats.Key{Scope: scope, Name: q.Name}, From: q.From, To: q.To, Points: q.Points, Compare: q.Compare}
 	var notes []string
 	if len(coverage.Missing) > 0 {
-		notes = append(notes, fmt.Sprintf("the last minute is missing for %s: no response, or an older release", strings.Join(coverage.Missing, ", ")))
+		notes = append(notes, fmt.Sprintf("the last minute is missing for %s: no response", strings.Join(coverage.Missing, ", ")))
 	}
 	for _, one := range told {
 		ask.Unwritten = append(ask.Unwritten, one.Minutes...)

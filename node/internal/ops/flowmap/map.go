@@ -53,7 +53,7 @@ func (m *Map) Handle(mux *http.ServeMux) {
 }
 
 // Flow returns the graph, which callers share and must not modify. It does not fail: a node that
-// does not respond, or runs an earlier release, is listed as missing in the coverage.
+// does not respond is listed as missing in the coverage.
 func (m *Map) Flow(ctx context.Context) api.Flow {
 	m.mu.Lock()
 	defer m.mu.Unlock()

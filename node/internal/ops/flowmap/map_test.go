@@ -48,7 +48,6 @@ func TestWhichObservedEdgesAreShown(t *testing.T) {
 	}
 }
 
-// A peer without the route stands for an earlier release.
 func TestMapWithoutAPeerAndTheODB(t *testing.T) {
 	t.Parallel()
 	snap, counter := snapshotOf(t, time.Now()), NewCounter()

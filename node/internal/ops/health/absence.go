@@ -22,7 +22,7 @@ import (
 
 const (
 	absencePath = "/health/absence"
-	// shutdownPath receives the absences with Signal, which earlier releases would take for restarts.
+	// shutdownPath is where the previous release sends an absence with Signal.
 	shutdownPath = "/health/shutdown"
 	// shutdownGrace equals the default delay of the node-down alert.
 	shutdownGrace = 30 * time.Second
@@ -105,11 +105,7 @@ func (m *Monitor) absenceFile() string { return filepath.Join(m.cfg.Dir, datadir
 func (m *Monitor) announce(ctx context.Context, a absence) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	path := absencePath
-	if a.Signal {
-		path = shutdownPath
-	}
-	peer.AskAll(ctx, m.cfg.Nodes, path, a, func(ctx context.Context) (struct{}, error) { return m.absences.receive(ctx, a) })
+	peer.AskAll(ctx, m.cfg.Nodes, absencePath, a, func(ctx context.Context) (struct{}, error) { return m.absences.receive(ctx, a) })
 }
 
 // loadAbsence continues the absence that the previous process announced, if any.

@@ -85,7 +85,7 @@ func (e *evaluation) observeChannels() {
 		}
 		o, down := e.channelDown(name, all)
 		if down {
-			blocked := slices.ContainsFunc(all, consumer.Observation.BlockedByODB)
+			blocked := slices.ContainsFunc(all, func(o consumer.Observation) bool { return o.NeedsODB })
 			o.explained, o.transient = e.odbDown && blocked || e.explains(spec, o), o.transient || blocked
 			e.add(o)
 		}

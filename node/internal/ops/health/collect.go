@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"net/http"
 	"slices"
 	"time"
 
@@ -27,7 +26,6 @@ type nodeReport struct {
 	member.View // corrected by the outcome of the request
 	report
 	reported bool
-	outdated bool    // it runs a release without reports
 	previous *report // the last report of a node that has none now; nil if there never was one
 }
 
@@ -98,14 +96,14 @@ func (p *peerCache) resolve(replies []peer.Reply[report], now time.Time) []nodeR
 		if known {
 			n.previous, reports[n.ID] = &last.report, last
 		}
-		refusal, responded := errors.AsType[*peer.Refusal](r.Err)
+		_, responded := errors.AsType[*peer.Refusal](r.Err)
 		switch {
 		case r.Err == nil:
 			n.State, n.report, n.reported = cluster.Up, r.Answer, true
 			r.Answer.Memory = nil
 			reports[n.ID] = datedReport{r.Answer, now}
 		case responded:
-			n.State, n.outdated = cluster.Up, refusal.Status == http.StatusNotFound
+			n.State = cluster.Up
 		case n.State != cluster.Up:
 		case syserr.Is(r.Err, syserr.ConnectionRefused):
 			n.State, n.Since, n.Why = cluster.Down, now, "nothing is listening at its address"

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/traffic/consumer"
@@ -128,13 +129,13 @@ func TestJoiningNodeIsNoOutage(t *testing.T) {
 	}
 }
 
-func TestNodeOfAnEarlierRelease(t *testing.T) {
+func TestNodeThatRejectsTheRequestIsUnchecked(t *testing.T) {
 	t.Parallel()
 	h := history{t: t, now: time.Now()}
 	standby := consumer.Observation{ChannelStatus: api.ChannelStatus{Channel: "files", State: api.ChannelStandby}}
-	replies := []peer.Reply[report]{reply("new", report{Channels: []consumer.Observation{standby}}, nil), reply("old", report{}, &peer.Refusal{Status: http.StatusNotFound})}
+	replies := []peer.Reply[report]{reply("a", report{Channels: []consumer.Observation{standby}}, nil), reply("b", report{}, &peer.Refusal{Status: http.StatusConflict})}
 	h.expect(0, replies)
-	if got, want := WhyUnchecked(h.expect(time.Minute, replies).Gaps, api.ConditionErrorRate, "service/load"), "node old runs an earlier release"; got != want {
+	if got, want := WhyUnchecked(h.expect(time.Minute, replies).Gaps, api.ConditionErrorRate, "service/load"), "node b is not responding"; got != want {
 		t.Errorf("the error rate is unchecked because %q, want %q", got, want)
 	}
 }
@@ -162,7 +163,7 @@ func TestMissingWitnessIsAWarning(t *testing.T) {
 func TestThrottledChannelIsNotDown(t *testing.T) {
 	t.Parallel()
 	h := history{t: t, now: time.Now()}
-	status := api.ChannelStatus{Channel: "files", State: api.ChannelPaused, Since: h.now, Waiting: 1, Reason: "crm is throttled; they use no attempts"}
+	status := api.ChannelStatus{Channel: "files", State: api.ChannelPaused, Since: h.now, Waiting: 1, Cause: base.NewCause(base.CauseThrottled)}
 	replies := []peer.Reply[report]{reply("a", report{Channels: []consumer.Observation{{ChannelStatus: status}}}, nil)}
 	h.expect(time.Minute, replies)
 	h.expect(time.Minute, replies)

@@ -50,11 +50,8 @@ func (e *evaluation) skipObject(object, reason string, conditions ...string) {
 
 // whyNoReport describes a node that has no report.
 func (n nodeReport) whyNoReport() string {
-	switch {
-	case n.State == cluster.Down:
+	if n.State == cluster.Down {
 		return "node " + n.Name + " is down"
-	case n.outdated:
-		return "node " + n.Name + " runs an earlier release"
 	}
 	return "node " + n.Name + " is not responding"
 }

@@ -306,9 +306,6 @@ func (j *joiner) inheritedKeys(b *client.JoinBundle) (inherited, untrusted strin
 
 // keepMembers keeps the list of nodes as a node does that has read it.
 func (j *joiner) keepMembers(all []odb.Member) error {
-	if len(all) == 0 {
-		return nil // an older node does not tell
-	}
 	text, err := json.Marshal(all)
 	if err == nil {
 		err = cluster.WritePrivate(filepath.Join(j.cfg.Dir, datadir.Members), text)

@@ -23,8 +23,7 @@ import (
 // activationWait is how long all nodes may take to run the revision, before counting starts.
 const activationWait = 10 * time.Second
 
-// workCheckpoint starts a checkpoint that counts runs or records. A node of an earlier release would pass
-// the revision without them, so the prefix makes it reject the checkpoint.
+// workCheckpoint starts a checkpoint of the previous release that counts runs or records.
 const workCheckpoint = "work."
 
 // checkpoint is the first reading of a verification. Statistics are stored by the minute, so only
@@ -194,11 +193,7 @@ func (m *Manager) newCheckpoint(c *endpoint.Call, s *project.Scope) (first check
 	}
 	first.Work.Problem = unreadableWork(errors.Join(m.markRuns(c.Context(), s, &first), m.markRecords(c.Context(), s, &first)))
 	text, err := json.Marshal(first)
-	encoded = base64.RawURLEncoding.EncodeToString(text)
-	if slices.ContainsFunc(keys, project.IsWork) {
-		encoded = workCheckpoint + encoded
-	}
-	return first, encoded, err
+	return first, base64.RawURLEncoding.EncodeToString(text), err
 }
 
 // deadLetterProblem matches the problem of a channel that has dead letters; nodes exchange only its

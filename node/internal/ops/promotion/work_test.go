@@ -39,7 +39,7 @@ func TestUnreadableWorkIsIncomplete(t *testing.T) {
 		t.Errorf("a complete checkpoint: got %q", got)
 	}
 	if got := (workMarks{}).unmarked(keys); !strings.Contains(got, "workflow/w") {
-		t.Errorf("the checkpoint of an earlier release: got %q, want it to name the workflow", got)
+		t.Errorf("a checkpoint without marks: got %q, want it to name the workflow", got)
 	}
 }
 

@@ -138,9 +138,7 @@ func (e *entry) partOf(node participant, reply peer.Reply[report]) part {
 		latest = newPart(e.header.Scope.Sources)
 	}
 	why := "is down or does not respond"
-	if refusal, ok := errors.AsType[*peer.Refusal](reply.Err); ok && refusal.Status == http.StatusNotFound {
-		why = "has an older release, and cannot rehearse until it is upgraded"
-	} else if reply.Err == nil {
+	if reply.Err == nil {
 		why = "has restarted, or was unavailable when the rehearsal started"
 	}
 	aborted := latest.clone()

@@ -3,7 +3,6 @@ package rehearsal
 import (
 	"encoding/json"
 	"errors"
-	"net/http"
 	"strconv"
 	"strings"
 	"testing"
@@ -26,7 +25,6 @@ func TestMissingNodeRetainsItsDifferences(t *testing.T) {
 	for why, missing := range map[string]peer.Reply[report]{
 		"is down":       {Err: errors.New("connection refused")},
 		"has restarted": {},
-		"older release": {Err: &peer.Refusal{Status: http.StatusNotFound}},
 	} {
 		h, node := oneChannel(), participant{ID: "2", Name: "second"}
 		p := newPart(h.Scope.Sources)

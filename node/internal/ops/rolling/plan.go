@@ -31,7 +31,7 @@ func (r *Restarts) Plan(ctx context.Context, names []string) (api.RestartPlan, e
 	for _, n := range todo {
 		p.Nodes = append(p.Nodes, api.RestartStep{
 			Name: n.Name, ID: n.ID, State: api.StepWaiting, Since: t.At, Rotation: n.Rotation, Before: n.Started, Started: n.Started,
-			Revision: n.Revision, InFlight: n.InFlight, WorkUnknown: workUnknown(n),
+			Revision: n.Revision, InFlight: n.InFlight,
 		})
 	}
 	return p, nil
@@ -58,7 +58,6 @@ func checks(busy string, t api.Topology, todo []api.Node, handover bool) []api.R
 		check("whole", warns, split),
 		check("spare", warns, describeMatching(todo, interrupts, "is the only node that accepts requests: clients get no response while it restarts")),
 		check("rotation", warns, describeMatching(todo, notOnline, "is not online and will keep that state after its restart")),
-		check("work", warns, describeMatching(todo, workUnknown, "runs an earlier release, so its running work is unknown and is canceled after its drain_timeout")),
 	}
 }
 

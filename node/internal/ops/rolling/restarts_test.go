@@ -246,7 +246,6 @@ func TestPlan(t *testing.T) {
 		"nothing":       {func(*api.Node) {}, "", false},
 		"silent":        {func(n *api.Node) { n.Started, n.State, n.Ready = time.Time{}, "unknown", false }, "answers up spare", true},
 		"by hand":       {func(n *api.Node) { n.Supervised = false }, "supervised", true},
-		"older":         {func(n *api.Node) { n.Work = nil }, "work", false},
 		"behind":        {func(n *api.Node) { n.Revision-- }, "level", false},
 		"does not help": {func(n *api.Node) { n.Rotation, n.Ready = string(odb.Draining), false }, "spare rotation", false},
 	} {

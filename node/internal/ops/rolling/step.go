@@ -79,7 +79,7 @@ func (d *driver) begin(ctx context.Context, s *api.RestartStep, seen api.Node) e
 	now := time.Now().UTC()
 	s.Begun, s.Rotation, s.Before, s.Started, s.InFlight = &now, seen.Rotation, seen.Started, seen.Started, seen.InFlight
 	enter(s, api.StepDraining)
-	s.Work, s.WorkUnknown = seen.Work.Summary(maxStoredItems), workUnknown(seen)
+	s.Work = seen.Work.Summary(maxStoredItems)
 	waitsForWork := d.cfg.Work != nil && !d.now.Interrupt
 	if isOnline(s.Rotation) && !waitsForWork && d.handsOver(d.cfg.Cluster.Topology(ctx)) {
 		s.Revision = seen.Revision

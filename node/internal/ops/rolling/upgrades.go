@@ -124,7 +124,6 @@ func (u *Upgrades) describe(ctx context.Context, m *api.UpgradeMember) (err erro
 		r, err = readReport(ctx, u.cfg.Store, m.ID)
 	}
 	m.Version, m.Platform, m.Obstacle = cmp.Or(r.Version, m.Version), r.Platform, r.Obstacle
-	m.WorkUnknown = !m.Witness && !r.CountsWork
 	if r.Platform == "" {
 		m.Obstacle = "it has not started yet, or its release has no remote upgrades and must be upgraded on its host"
 	}
@@ -235,7 +234,6 @@ func (u *Upgrades) plan(ctx context.Context, next *upgradeState, hashes []string
 		}
 		next.Members = append(next.Members, api.UpgradeStep{
 			Name: m.Name, ID: m.ID, Witness: m.Witness, Platform: m.Platform, From: m.Version, Version: m.Version, State: api.MemberPreparing, Since: next.Begun,
-			WorkUnknown: m.WorkUnknown,
 		})
 	}
 	if len(obstacles) > 0 {

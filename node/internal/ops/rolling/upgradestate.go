@@ -86,7 +86,7 @@ type report struct {
 	Version  string `json:"version"`
 	Platform string `json:"platform"`
 	Obstacle string `json:"obstacle,omitempty"`
-	// CountsWork is false in the reports of releases that switch without waiting for running work.
+	// CountsWork is always true. Without it, the previous release reports the member's work as unknown.
 	CountsWork bool `json:"counts_work,omitempty"`
 
 	Upgrade  string `json:"upgrade,omitempty"` // ID of the upgrade that the other fields refer to

@@ -12,11 +12,7 @@ import (
 // maxStoredItems limits the named work in a step or a report, which must fit into a mark.
 const maxStoredItems = 3
 
-// workUnknown reports whether a node responds, but runs a release that does not report its work.
-func workUnknown(n api.Node) bool { return answers(n) && n.Work == nil }
-
-// isIdle reports whether a drained node may restart. An earlier release reports only its requests, and must
-// still be able to restart.
+// isIdle reports whether a drained node may restart.
 func (d *driver) isIdle(n api.Node) bool {
 	finished := d.now.Interrupt || n.Work == nil || n.Work.Count == 0
 	return answers(n) && !n.Ready && n.InFlight == 0 && finished

@@ -30,9 +30,8 @@ func TestRestartWithRunningWork(t *testing.T) {
 		interrupt bool
 		failure   string
 	}{
-		"it stops":            {work: busy, failure: "two: it still had running work after 1s: " + exportRun + "; it was not restarted"},
-		"it interrupts":       {work: busy, interrupt: true},
-		"of an older release": {},
+		"it stops":      {work: busy, failure: "two: it still had running work after 1s: " + exportRun + "; it was not restarted"},
+		"it interrupts": {work: busy, interrupt: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -52,7 +51,7 @@ func TestRestartWithRunningWork(t *testing.T) {
 			if got.Error != tc.failure || n.Started.After(begun) != (tc.failure == "") || !isOnline(n.Rotation) {
 				t.Errorf("it ended as %+v, with the node %+v", got, n)
 			}
-			if step := got.Nodes[0]; step.WorkUnknown != (tc.work == nil) || step.Work.Equal(busy) != (tc.failure != "") {
+			if step := got.Nodes[0]; step.Work.Equal(busy) != (tc.failure != "") {
 				t.Errorf("the step is %+v", step)
 			}
 		})
@@ -182,20 +181,5 @@ func TestRollbackOutlastsRunningWork(t *testing.T) {
 		c.awaitWork("c")
 		beginExport(&c.member("b").work)
 		c.expectEnd(api.ClusterUpgradeRolledBack, exportRun, oldVersion)
-	})
-}
-
-func TestWorkOfAnEarlierMemberIsUnknown(t *testing.T) {
-	simulate(t, func(t *testing.T, c *simCluster) {
-		a := c.member("a")
-		if err := writeReport(t.Context(), a, "old", report{Version: "0.9.0", Platform: binstore.Platform}); err != nil {
-			t.Fatal(err)
-		}
-		for id, want := range map[string]bool{"old": true, "a": false} {
-			m := api.UpgradeMember{ID: id}
-			if err := a.api().describe(t.Context(), &m); err != nil || m.WorkUnknown != want || m.Obstacle != "" {
-				t.Errorf("got %+v, %v", m, err)
-			}
-		}
 	})
 }

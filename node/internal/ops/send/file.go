@@ -78,10 +78,7 @@ func consumerOf(all api.Consumers, channel, self string) (node string) {
 func (s Sender) forward(ctx context.Context, node string, in upload) error {
 	view, _ := s.Nodes.View(node)
 	var out uploaded
-	err := s.Nodes.Ask(ctx, view, filePath, in, &out)
-	switch refusal, _ := errors.AsType[*peer.Refusal](err); {
-	case refusal != nil && refusal.Status == http.StatusNotFound:
-		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "node %s reads this folder, but runs an earlier release; upgrade it first", node)
+	switch err := s.Nodes.Ask(ctx, view, filePath, in, &out); {
 	case err != nil:
 		return endpoint.Reject(http.StatusBadGateway, api.CodeUnavailable, "node %s did not confirm the file; check the channel's messages before you send it again: %v", node, err)
 	case out.Problem != nil:

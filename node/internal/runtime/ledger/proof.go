@@ -13,9 +13,6 @@ const (
 	notableRows       = 10
 )
 
-// confirmedMargin is the percentage by which a removal may exceed a count that an earlier release has confirmed.
-const confirmedMargin = 10
-
 // evidence is what an attempt has found out about its input, and about the mirrored tables of one connection.
 type evidence struct {
 	Defect *integrationapi.NotRemoved `json:"defect"` // why the input may be incomplete; Tables is then empty
@@ -97,12 +94,10 @@ func (s *mirrorState) needsConfirmation(t absentRows) bool {
 	return exceeds(defaultMaxPercent) || exceeds(notablePercent) && t.Absent > notableRows
 }
 
-// isConfirmed reports whether a user has confirmed the removal of these rows. An earlier release stores only their count.
+// isConfirmed reports whether a user has confirmed the removal of these rows.
 func (in mirrorInput) isConfirmed(t absentRows) bool {
-	if confirmed := in.ConfirmedDigests[t.ID]; confirmed != "" {
-		return confirmed == t.Digest
-	}
-	return t.Absent*100 <= in.Confirmed[t.ID]*(100+confirmedMargin)
+	confirmed, ok := in.ConfirmedDigests[t.ID]
+	return ok && confirmed == t.Digest
 }
 
 // whyNoRemoval returns a reason of [integrationapi.NotRemoved] that is known before the input is read, or "".

@@ -2,14 +2,12 @@ package state
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"net/http"
 	"sync"
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -124,7 +122,7 @@ func (n *news) send(ctx context.Context, b bulletin) bool {
 			continue
 		}
 		wg.Go(func() {
-			if err := n.ask(ctx, v, b); err != nil {
+			if err := n.nodes.Call(ctx, peer.TargetOf(v), "/state/forget", b, nil); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
 				all = false
@@ -133,14 +131,6 @@ func (n *news) send(ctx context.Context, b bulletin) bool {
 	}
 	wg.Wait()
 	return all
-}
-
-func (n *news) ask(ctx context.Context, v member.View, b bulletin) error {
-	err := n.nodes.Call(ctx, peer.TargetOf(v), "/state/forget", b, nil)
-	if _, refused := errors.AsType[*peer.Refusal](err); refused {
-		return nil // a node of an older release has no caches
-	}
-	return err
 }
 
 // hear does what another node tells. After a bulletin that was missed everything goes.

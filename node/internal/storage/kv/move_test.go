@@ -20,8 +20,6 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/storage/kv"
-	"signalbox.internal/node/internal/storage/kv/embedded"
-	"signalbox.internal/node/internal/storage/kv/shared"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -247,34 +245,4 @@ func TestServerNeedsNoHolder(t *testing.T) {
 	if got := server.Say("GET test:a"); got != "1" {
 		t.Errorf("the server has %q", got)
 	}
-}
-
-// During an upgrade the holder may be unable to forward. Its empty data must not be used.
-func TestServerWithHolderOfEarlierRelease(t *testing.T) {
-	testkit.NoRerun(t)
-	t.Parallel()
-	server := testservers.Redis(t)
-	server.Say("SET test:n 41")
-	peers, cfgs := configs(t, "n1", "n2")
-	data, err := embedded.Open(embedded.Config{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	cfg := cfgs[0]
-	old := shared.New(shared.Config{Node: cfg.Node, Data: data, Leases: cfg.Leases, Nodes: cfg.Nodes, Trust: cfg.Trust, MembersKnown: cfg.MembersKnown, Log: cfg.Log})
-	peers[0].ServeRedis(old.Service())
-	s := serve(t, peers[1], cfgs[1])
-	var running sync.WaitGroup
-	t.Cleanup(running.Wait)
-	running.Go(func() { _ = old.Run(t.Context()) })
-	run(t, s)
-	testkit.Succeeds(t, func() error { return set(t.Context(), s, "ready", "1") })
-	apply(t, s, address(server))
-	testkit.Succeeds(t, func() error {
-		got, err := s.Do(t.Context(), kv.Command{Name: "GET", Key: "n"})
-		if err == nil && got[0] != "41" {
-			t.Errorf("got %v, want the server's value", got[0])
-		}
-		return err
-	})
 }

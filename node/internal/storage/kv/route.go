@@ -37,7 +37,7 @@ func (s *Store) backendFor(ctx context.Context, external *server) (backend, erro
 	case replies[0] == int64(0):
 		return s.shared, nil
 	}
-	external.migrated.Store(true) // also if the primary is of an older release, which cannot forward
+	external.migrated.Store(true)
 	return external, nil
 }
 

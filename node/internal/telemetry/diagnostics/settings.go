@@ -2,8 +2,6 @@ package diagnostics
 
 import (
 	"context"
-	"errors"
-	"net/http"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
@@ -35,11 +33,7 @@ func (n *Nodes) Settings(ctx context.Context, node string) ([]api.NodeSetting, e
 	ctx, cancel := context.WithTimeout(ctx, 5*peer.Patience)
 	defer cancel()
 	var out []api.NodeSetting
-	err := n.Nodes.Ask(ctx, v, settingsPath, nil, &out)
-	if rejection, ok := errors.AsType[*peer.Refusal](err); ok && rejection.Status == http.StatusNotFound {
-		return nil, odb.Errorf(odb.Unavailable, op, "", "%s runs an earlier release; upgrade it, or run signalbox config print on its host", v.Name)
-	}
-	if err != nil {
+	if err := n.Nodes.Ask(ctx, v, settingsPath, nil, &out); err != nil {
 		return nil, odb.Errorf(odb.Unavailable, op, "", "%s does not respond: %v", v.Name, err)
 	}
 	return out, nil

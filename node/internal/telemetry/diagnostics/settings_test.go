@@ -32,7 +32,7 @@ func loadSettings(t *testing.T, name string) []config.Origin {
 func TestSettings(t *testing.T) {
 	t.Parallel()
 	var all []*diagnostics.Nodes
-	nodes := peertest.New(t, "one", "two", "off", "old")
+	nodes := peertest.New(t, "one", "two", "off")
 	for _, n := range nodes[:3] {
 		d := &diagnostics.Nodes{Nodes: n.Nodes, Local: &diagnostics.Process{Settings: loadSettings(t, n.Name)}}
 		d.Handle(n.Mux)
@@ -63,7 +63,7 @@ func TestSettings(t *testing.T) {
 			t.Errorf("%s: got %+v, want the file's URL without its password", node, got)
 		}
 	}
-	for node, want := range map[string]string{"unknown": "not found", "off": "does not respond", "old": "earlier release"} {
+	for node, want := range map[string]string{"unknown": "not found", "off": "does not respond"} {
 		_, err := all[0].Settings(t.Context(), node)
 		if err == nil || !strings.Contains(err.Error(), want) || (odb.KindOf(err) == odb.NotFound) != (node == "unknown") {
 			t.Errorf("%s: got %v, want %q", node, err, want)

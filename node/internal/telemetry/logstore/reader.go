@@ -64,13 +64,7 @@ func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error
 			return api.LogLines{}, odb.Errorf(odb.NotFound, "read logs", "", "node %s not found", q.Node)
 		}
 	}
-	query := func(ctx context.Context) api.LogLines {
-		out := r.query(ctx, q, position)
-		// Nodes of earlier releases ignore the service filter.
-		out.Items = slices.DeleteFunc(out.Items, func(l api.LogLine) bool { return !matchesService(l, q.Service) })
-		return out
-	}
-	out := query(ctx)
+	out := r.query(ctx, q, position)
 	if len(out.Items) > 0 || out.More || !q.Wait || q.After == "" {
 		return out, nil
 	}
@@ -79,7 +73,7 @@ func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error
 	for ctx.Err() == nil && len(out.Items) == 0 && !out.More {
 		position, _ = parseCursor(out.Cursor, false) // encoded by query, so it is valid
 		r.waitForAny(ctx, q.Node, position)
-		out = query(context.WithoutCancel(ctx))
+		out = r.query(context.WithoutCancel(ctx), q, position)
 	}
 	return out, nil
 }

@@ -1,7 +1,6 @@
 package logstore
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -12,7 +11,6 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 )
 
@@ -125,9 +123,9 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-func TestServiceFilterAlsoCoversEarlierReleases(t *testing.T) {
+func TestServiceFilter(t *testing.T) {
 	t.Parallel()
-	nodes := peertest.New(t, "new", "old")
+	nodes := peertest.New(t, "one", "two")
 	var readers []*Reader
 	for _, n := range nodes {
 		book := Open(t.TempDir())
@@ -138,10 +136,7 @@ func TestServiceFilterAlsoCoversEarlierReleases(t *testing.T) {
 		log.Info("another service", "service", "orders.create", "fields", map[string]string{"service": "orders"})
 		log.Info("no service")
 	}
-	nodes[1].Mux.HandleFunc("POST /logs", peer.Take(func(_ context.Context, q searchRequest) (searchResult, error) {
-		q.Service = ""
-		return readers[1].Store.search(q), nil
-	}))
+	readers[1].Handle(nodes[1].Mux)
 	page, err := readers[0].Lines(t.Context(), api.LogQuery{Service: "orders"})
 	if err != nil || len(page.Items) != 2 || page.Items[0].Message != "wanted" || page.Items[1].Message != "wanted" {
 		t.Errorf("got %q, %v; want the one matching line of each node", messages(page), err)

@@ -25,14 +25,12 @@ type listQuery struct {
 	From      int64 `json:"from_id"`    // ids in [From, To)
 	To        int64 `json:"to_id"`
 
-	// Channels holds the names from a comma-separated Channel filter, which is then cleared. A node of an
-	// earlier release would treat the whole list as one name.
+	// Channels holds the names from a comma-separated Channel filter, which is then cleared.
 	Channels []string `json:"channels,omitempty"`
 
 	OmitLetters bool `json:"omit_letters,omitempty"` // omit dead letters, and the attempts that led to them
 
-	// OmitResolved omits the resolved messages that have no resend with the idempotency key ResendKey. Those of a
-	// node with an earlier release may remain.
+	// OmitResolved omits the resolved messages that have no resend with the idempotency key ResendKey.
 	OmitResolved bool   `json:"omit_resolved,omitempty"`
 	ResendKey    string `json:"resend_key,omitempty"`
 

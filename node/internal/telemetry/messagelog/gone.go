@@ -41,7 +41,7 @@ func (l *Log) AddGone(ctx context.Context, q api.MessageQuery, c *api.Coverage) 
 	}
 	for _, r := range peer.Each(ctx, l.cfg.Nodes, own, ask) {
 		c.Gone = append(c.Gone, r.Answer...)
-		if r.Err != nil && !IsUnsupportedRoute(r.Err) {
+		if r.Err != nil {
 			AddMissing(c, r.Node.Name)
 		}
 	}

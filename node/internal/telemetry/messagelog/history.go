@@ -54,11 +54,11 @@ type attempt struct {
 	api.MessageAttempt
 	Retrying      bool            `json:"retrying,omitempty"`
 	DeadLetterKey string          `json:"letter,omitempty"`     // key of the dead letter that it led to
-	ChannelID     string          `json:"channel_id,omitempty"` // of a retrying attempt; absent from older nodes
+	ChannelID     string          `json:"channel_id,omitempty"` // of a retrying attempt
 	Cause         string          `json:"cause,omitempty"`      // failure group ID; empty if it succeeded
 	Matches       bool            `json:"matches,omitempty"`    // it passes historyQuery.Filter
 	Resolution    *api.Resolution `json:"resolution,omitempty"` // set if a resend or discard resolved this attempt
-	KeyUnused     bool            `json:"key_unused,omitempty"` // no resend has the filter's ResendKey; absent from older nodes
+	KeyUnused     bool            `json:"key_unused,omitempty"` // no resend has the filter's ResendKey
 }
 
 // history lists the attempts to process one message, including retries and resends.

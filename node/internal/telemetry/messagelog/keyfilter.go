@@ -51,11 +51,6 @@ func (f keyFilter) index(keys []trace.Key) int {
 	return slices.IndexFunc(keys, func(key trace.Key) bool { return key.Value == value || key == named })
 }
 
-// matchesMessage reports whether m passes the filter. Nodes of earlier releases ignore it and return every message.
-func (f keyFilter) matchesMessage(m api.Message) bool {
-	return f == "" || slices.ContainsFunc(m.Keys, func(key api.BusinessKey) bool { return f.index([]trace.Key{trace.Key(key)}) == 0 })
-}
-
 // maxListedKeys is how many business keys the API returns with a message.
 const maxListedKeys = 20
 

@@ -3,8 +3,6 @@ package messagelog
 import (
 	"cmp"
 	"context"
-	"errors"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +10,6 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
 
@@ -44,7 +41,7 @@ func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuer
 			l.fetchHistories(ctx, q, all, coverage)
 		}
 	}
-	for _, m := range rows { // of a node with an earlier release, or omitted from a long history
+	for _, m := range rows { // omitted from a long history, or its node has not returned one
 		h := all[m.Identity]
 		key, isLetter := deadLetterKey(m.ID)
 		if !slices.ContainsFunc(h.Attempts, func(a attempt) bool { return a.ID == m.ID || isLetter && a.DeadLetterKey == key }) {
@@ -67,7 +64,7 @@ func (l *Log) fetchHistories(ctx context.Context, q historyQuery, byIdentity map
 	defer cancel()
 	local := func(ctx context.Context) (map[string]history, error) { return l.localHistories(ctx, q) }
 	for _, r := range peer.AskAll(ctx, l.cfg.Nodes, "/messages/history", q, local) {
-		if r.Err != nil && !IsUnsupportedRoute(r.Err) {
+		if r.Err != nil {
 			l.cfg.Log.DebugContext(ctx, "node returned no message history", "name", r.Node.Name, "error", r.Err)
 			AddMissing(coverage, r.Node.Name)
 		}
@@ -77,12 +74,6 @@ func (l *Log) fetchHistories(ctx context.Context, q historyQuery, byIdentity map
 			}
 		}
 	}
-}
-
-// IsUnsupportedRoute reports whether a request failed because the peer's release lacks the route.
-func IsUnsupportedRoute(err error) bool {
-	rejection, ok := errors.AsType[*peer.Refusal](err)
-	return ok && rejection.Status == http.StatusNotFound
 }
 
 // AddMissing records in c that the given nodes, or the ODB, are missing from a result.
@@ -225,13 +216,6 @@ func (l *Log) setLifecycles(ctx context.Context, rows []api.Message, filter list
 	return all
 }
 
-// matchesMessage reports whether m passes the filters that nodes of earlier releases ignore.
-func (q *listQuery) matchesMessage(m api.Message) bool {
-	ran := func(p api.Phase) bool { return p.Kind == string(trace.Service) && p.Name == q.Invoked }
-	return originFilter{q.Job, q.Channels}.matches(m.Transport, m.Channel, m.Source) && (q.Cause == "" || m.Cause == q.Cause) && keyFilter(q.Key).matchesMessage(m) &&
-		(q.Invoked == "" || m.Service == q.Invoked || slices.ContainsFunc(m.Phases, ran))
-}
-
 // isRetriedBySender reports whether m was rejected to its caller, or was left in a device's buffer. The buffer
 // can deliver it under another identity, after a rename or in another batch.
 func isRetriedBySender(m api.Message) bool {
@@ -271,7 +255,10 @@ func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
 			if !isListedAttempt(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
-			if !q.matchesMessage(m) || q.omitRetriedBySender && isRetriedBySender(m) {
+			if q.Cause != "" && m.Cause != q.Cause { // a later attempt has failed differently
+				continue
+			}
+			if q.omitRetriedBySender && isRetriedBySender(m) {
 				continue
 			}
 			if q.OmitResolved && isSettled(m, all[m.Identity]) {

@@ -1,7 +1,6 @@
 package messagelog
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -16,7 +15,6 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
 )
@@ -64,22 +62,6 @@ func inThePast(rigs ...*rig) {
 func fileAttempt(n int, retrying bool) func(*trace.Exchange) {
 	return func(e *trace.Exchange) {
 		e.Transport, e.Source, e.Attempt, e.Retrying, e.Method, e.Path = "file", "a.csv", n, retrying, "", ""
-	}
-}
-
-// A node of the previous release lists attempts without a life cycle, and lacks the new routes.
-func TestOldNode(t *testing.T) {
-	t.Parallel()
-	nodes := peertest.New(t, "new", "old")
-	r, now := newRig(t, nodes[0], t.TempDir(), snapshotOf(t, `{}`)), firstIDAt(time.Now())
-	var rows []api.Message
-	for n := 2; n > 0; n-- {
-		rows = append(rows, api.Message{ID: formatID(now+int64(n), nodeTag(nodes[1].ID)), CID: "c", Transport: "file", Channel: "in", Source: "a.csv", Attempt: n, Outcome: "failed"})
-	}
-	nodes[1].Mux.Handle("POST /messages", peer.Take(func(context.Context, listQuery) (nodePage, error) { return nodePage{Items: rows}, nil }))
-	r.expect(t, onlyUnresolved, "c failed failed 2")
-	if got, err := r.List(t.Context(), onlyFailed, reader); err != nil || len(got.Coverage.Missing) > 0 {
-		t.Errorf("the old node is reported as missing: %+v, %v", got.Coverage, err)
 	}
 }
 

@@ -27,10 +27,7 @@ func (l *Log) Owner(ctx context.Context, id string) (*member.View, error) {
 
 // AskOwner sends a peer request about a message to the node that [Log.Owner] has returned.
 func (l *Log) AskOwner(ctx context.Context, owner member.View, path string, in, out any) error {
-	switch err := l.cfg.Nodes.Ask(ctx, owner, path, in, out); {
-	case IsUnsupportedRoute(err):
-		return fmt.Errorf("%s, which has the message, runs a release without this operation; upgrade it", owner.Name)
-	case err != nil:
+	if err := l.cfg.Nodes.Ask(ctx, owner, path, in, out); err != nil {
 		return fmt.Errorf("%s, which has the message, did not respond; the outcome is unknown: %w", owner.Name, err)
 	}
 	return nil

@@ -57,8 +57,8 @@ func mayBeQueued(transport string) bool {
 	return (&odb.ChannelSpec{Transport: transport, Async: true}).Queued()
 }
 
-// channelIDOf returns the ID of an attempt's channel. An older node reports none, so the current channel with
-// that name is assumed.
+// channelIDOf returns the ID of an attempt's channel. The record of an earlier release has none, so the current
+// channel with that name is assumed.
 func (l *Log) channelIDOf(a attempt, name string) string {
 	if r := l.rules.Load(); a.ChannelID == "" && r != nil {
 		return r.forChannel(name).channelID

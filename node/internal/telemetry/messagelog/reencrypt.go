@@ -42,8 +42,6 @@ func (l *Log) ReencryptFailures(ctx context.Context, primary string) error {
 		case r.Err == nil:
 		case r.Node.Local:
 			return fmt.Errorf("node %s: %w", r.Node.Name, r.Err)
-		case IsUnsupportedRoute(r.Err):
-			return fmt.Errorf("node %s runs an earlier release; upgrade it first", r.Node.Name)
 		case responded:
 			return fmt.Errorf("node %s: %s", r.Node.Name, rejection.Reason)
 		default:

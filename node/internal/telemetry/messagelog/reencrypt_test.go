@@ -80,9 +80,6 @@ func TestReencryptionNamesTheNodeThatCannotDoIt(t *testing.T) {
 	nodes := peertest.New(t, "one", "two")
 	one := newRig(t, nodes[0], t.TempDir(), snapshotOf(t, `{}`))
 	reencrypt := func() error { return one.ReencryptFailures(t.Context(), one.cfg.Cipher.Primary()) }
-	if err := reencrypt(); err == nil || !strings.Contains(err.Error(), "node two runs an earlier release") {
-		t.Errorf("without the route: %v", err)
-	}
 	newRig(t, nodes[1], t.TempDir(), snapshotOf(t, `{}`))
 	if err := reencrypt(); err == nil || !strings.Contains(err.Error(), "node two: its primary key is not") {
 		t.Errorf("with another key: %v", err)

@@ -21,7 +21,7 @@ type Count struct {
 	Oldest   time.Time `json:"oldest"`
 
 	// Error is that of the counted message that failed last, and ErrorID is the local ID of that attempt,
-	// which orders attempts by time. Dead letters and nodes of earlier releases contribute neither.
+	// which orders attempts by time. Dead letters contribute neither.
 	Error   string `json:"error,omitempty"`
 	ErrorID int64  `json:"error_id,omitempty"`
 }

@@ -22,8 +22,6 @@ type Counts struct {
 	MinNS    int64 `json:"min_ns,omitempty"`
 	MaxNS    int64 `json:"max_ns"`
 	Times    Times `json:"times,omitzero"`
-	// Buckets are Times as version 1.0 tells and understands them; see [ToLegacy].
-	Buckets map[int]int64 `json:"buckets,omitempty"`
 }
 
 // Add adds the numbers of o.
@@ -39,9 +37,6 @@ func (c *Counts) Add(o Counts) {
 	c.BytesOut += o.BytesOut
 	c.SumNS += o.SumNS
 	c.MaxNS = max(c.MaxNS, o.MaxNS)
-	if o.Times.IsZero() {
-		o.Times = timesFromLegacy(o.Buckets)
-	}
 	c.Times.Add(o.Times)
 }
 

@@ -98,52 +98,6 @@ func TestLastMinute(t *testing.T) {
 	})
 }
 
-// Another node may be of another version, or broken: its numbers end nothing.
-func TestForeignBuckets(t *testing.T) {
-	t.Parallel()
-	var c stats.Counts
-	c.Add(stats.Counts{Count: 3, MaxNS: int64(time.Hour), Buckets: map[int]int64{-4: 1, 1 << 40: 1, 3: -7, 100: 1}})
-	if got := c.Quantile(1); got <= 0 || got > time.Hour {
-		t.Errorf("the longest is %v", got)
-	}
-}
-
-// While a cluster is upgraded, nodes of version 1.0 tell their times and are told ours as they
-// know them: both see each other's within what their buckets can tell.
-func TestReleasedNodes(t *testing.T) {
-	t.Parallel()
-	for _, took := range []time.Duration{3 * time.Microsecond, 90 * time.Microsecond, time.Millisecond, 77 * time.Millisecond, 2 * time.Minute} {
-		r := recorder(t, nil)
-		callFor(r, "in", 1000, took, 200)
-		r.Start(stats.Outgoing, "erp")
-		told := stats.ToLegacy(r.Series())
-		if len(told) != 1 {
-			t.Fatalf("they would take connections for channels: %+v", told)
-		}
-		text, err := json.Marshal(told)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var released []struct {
-			Total struct {
-				Count   int64         `json:"count"`
-				Buckets map[int]int64 `json:"buckets"`
-			} `json:"total"`
-		}
-		if err := json.Unmarshal(text, &released); err != nil {
-			t.Fatal(err)
-		}
-		if n := len(released[0].Total.Buckets); n != 1 || released[0].Total.Count != 1000 {
-			t.Fatalf("%v: they see %+v", took, released)
-		}
-		theirs := stats.Series{Scope: stats.Channel, Name: "in", Total: stats.Counts{Count: 1000, MaxNS: int64(2 * took), Buckets: released[0].Total.Buckets}}
-		merged := stats.Merge([]stats.Series{theirs}, r.Series()[:1])
-		if got := merged[0].Total.Quantile(0.5); merged[0].Total.Count != 2000 || math.Abs(float64(got-took)) > 0.18*float64(took) {
-			t.Errorf("of calls of %v on both, half took up to %v", took, got)
-		}
-	}
-}
-
 func BenchmarkSeries(b *testing.B) {
 	r := recorder(b, nil)
 	for i := range 1000 {

@@ -27,13 +27,9 @@ func TestODBCauseIsIndependentOfWording(t *testing.T) {
 	} {
 		f := &channelRunner{m: &Manager{cfg: Config{Now: time.Now}}, log: slog.New(slog.DiscardHandler)}
 		c.fail(f)
-		if got := (Observation{Failure: f.downReason, NeedsODB: new(f.blockedByODB())}).BlockedByODB(); got != c.want {
+		if got := f.blockedByODB(); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}
-	}
-	older := Observation{Failure: "read topics from the ODB: timeout"}
-	if !older.BlockedByODB() || (Observation{Failure: "login failed"}).BlockedByODB() {
-		t.Error("the reports of an older node are misclassified")
 	}
 }
 

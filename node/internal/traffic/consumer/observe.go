@@ -2,7 +2,6 @@ package consumer
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
@@ -19,7 +18,7 @@ type Observation struct {
 	SilentSince time.Time `json:"silent_since,omitzero"` // start of a silence that exceeds expect_every
 	Dead        int       `json:"dead,omitempty"`        // failed messages that the source retains
 	DeadError   string    `json:"dead_error,omitempty"`  // of the newest one
-	NeedsODB    *bool     `json:"needs_odb,omitempty"`   // absent from older nodes; see BlockedByODB
+	NeedsODB    bool      `json:"needs_odb"`             // an outage of the ODB explains why the channel does not consume
 
 	SourceGaps []Gap `json:"source_gaps,omitempty"` // the same on each node that has loaded them
 
@@ -27,14 +26,6 @@ type Observation struct {
 	Degraded []string       `json:"degraded,omitempty"` // problems of the device or buffer that do not stop delivery
 
 	BufferFull bool `json:"buffer_full,omitempty"` // messages stay at the broker
-}
-
-// BlockedByODB reports whether an outage of the ODB explains why the channel does not consume.
-func (o Observation) BlockedByODB() bool {
-	if o.NeedsODB != nil {
-		return *o.NeedsODB
-	}
-	return strings.Contains(o.Failure+o.Reason+strings.Join(o.Stuck, " "), "ODB") // the wording of older nodes is final
 }
 
 // blockedByODB reports whether an unavailable ODB is blocking the channel. For a channel that is down, it
@@ -68,7 +59,7 @@ func (m *Manager) Observe() []Observation {
 		if o.Failure, o.Dead = cr.downReason, len(cr.currentDead()); o.Dead > 0 {
 			o.DeadError = describeFailure(cr.dead[0])
 		}
-		o.NeedsODB = new(cr.blockedByODB())
+		o.NeedsODB = cr.blockedByODB()
 		cr.mu.Unlock()
 		cr.observePoller(&o)
 		all[i] = o

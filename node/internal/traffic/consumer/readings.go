@@ -154,7 +154,7 @@ func (cr *channelRunner) observePoller(o *Observation) {
 	cr.poller.mu.Lock()
 	defer cr.poller.mu.Unlock()
 	if o.Failure == "" && cr.poller.downReason != "" {
-		o.Failure, o.NeedsODB = cr.poller.downReason, new(cr.poller.downByODB)
+		o.Failure, o.NeedsODB = cr.poller.downReason, cr.poller.downByODB
 	}
 }
 
@@ -165,7 +165,7 @@ func (m *Manager) withBuffers(all []Observation) []Observation {
 			all[i].Gaps = slices.Concat(all[i].Gaps, b.Gaps)
 			continue
 		}
-		o := Observation{ChannelStatus: api.ChannelStatus{Channel: b.Name, Node: m.cfg.Node, State: api.ChannelUp}, Gaps: b.Gaps, NeedsODB: new(false)}
+		o := Observation{ChannelStatus: api.ChannelStatus{Channel: b.Name, Node: m.cfg.Node, State: api.ChannelUp}, Gaps: b.Gaps}
 		if b.Waiting > 0 {
 			o.Backlog = m.backlogOf(b)
 			o.Stuck = []string{fmt.Sprintf("%d readings wait on node %s until the channel is enabled", b.Waiting, m.cfg.Node)}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
@@ -17,14 +16,10 @@ import (
 // throttledPause separates the attempts of a message that is admitted, but whose request is not.
 const throttledPause = 100 * time.Millisecond
 
-// throttledMarker is part of a throttled channel's reason. It must not change: earlier releases have no cause
-// code, and search for it.
-const throttledMarker = " is throttled; they use no attempts"
-
 // IsThrottled reports whether a channel is paused because a remote system has responded with 429, or
 // by a rate limit.
 func IsThrottled(s api.ChannelStatus) bool {
-	return s.State == api.ChannelPaused && (isThrottling(s.Cause) || s.Cause == nil && strings.Contains(s.Reason, throttledMarker))
+	return s.State == api.ChannelPaused && isThrottling(s.Cause)
 }
 
 func isThrottling(c *base.Cause) bool {
@@ -36,7 +31,7 @@ func (cr *channelRunner) throttledCause(connection string) *base.Cause {
 }
 
 func (cr *channelRunner) throttledReason(connection string) string {
-	return fmt.Sprintf("the outgoing connection %s%s for up to %s (max_wait)", connection, throttledMarker, cr.channel.S.MaxWait)
+	return fmt.Sprintf("the outgoing connection %s is throttled; they use no attempts for up to %s (max_wait)", connection, cr.channel.S.MaxWait)
 }
 
 // throttleState is what outgoing limits have done to a message's current call.
@@ -108,7 +103,7 @@ func (cr *channelRunner) markThrottled(connection string) (done func()) {
 
 func (cr *channelRunner) markLimited(connection string) (done func()) {
 	entry := &processor{channelRunner: cr}
-	reason := "the outgoing connection " + connection + throttledMarker + " while they wait for its rate_limit"
+	reason := "the outgoing connection " + connection + " is throttled; they use no attempts while they wait for its rate_limit"
 	entry.markWaiting(reason, base.NewCause(base.CauseRateLimited, "connection", connection), false)
 	return entry.clearWaiting
 }

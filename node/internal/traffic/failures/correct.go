@@ -22,8 +22,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// correctPath handles the same requests as /messages/resend. An earlier release lacks it, and so cannot
-// ignore the correction and resend the original.
+// correctPath is where the previous release sends a resend with a correction.
 const correctPath = "/messages/correct"
 
 // correctionRequest is the part of an [actionRequest] that corrects a message.

@@ -10,7 +10,6 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/storage/deadletter"
-	"signalbox.internal/node/internal/telemetry/messagelog"
 )
 
 // deliveredPath is the peer route that returns a success which the node has not stored yet.
@@ -65,8 +64,6 @@ func doubtOf(reply peer.Reply[deliveredResponse], failed time.Time) string {
 	switch {
 	case node.Joining, node.State == cluster.Down && !node.Since.IsZero() && node.Since.Before(cutoff):
 		return ""
-	case messagelog.IsUnsupportedRoute(reply.Err):
-		return "node " + node.Name + " runs an earlier release, which does not record deliveries"
 	case reply.Err != nil:
 		return "node " + node.Name + " does not respond"
 	case lost.After(cutoff):

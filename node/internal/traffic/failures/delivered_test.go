@@ -2,7 +2,6 @@ package failures
 
 import (
 	"io"
-	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -33,7 +32,6 @@ func TestNodesThatCannotRuleOutADelivery(t *testing.T) {
 		"down":            {down(-time.Hour), "does not respond"},
 		"down for long":   {down(-25 * time.Hour), ""},
 		"never started":   {reply{Node: member.View{Joining: true}, Err: io.EOF}, ""},
-		"earlier release": {reply{Err: &peer.Refusal{Status: http.StatusNotFound}}, "earlier release"},
 	} {
 		if got := doubtOf(c.reply, failed); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)

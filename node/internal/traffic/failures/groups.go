@@ -67,9 +67,6 @@ func (f *Manager) groups(ctx context.Context, q api.FailureGroupQuery, eachLette
 		out.Total, out.Partial = out.Total+part.Total, out.Partial || part.Partial
 	}
 	for _, r := range replies {
-		if messagelog.IsUnsupportedRoute(r.Err) {
-			r.Answer, r.Err = f.groupsOfOldNode(ctx, q, r.Node.Name)
-		}
 		merge(r.Node.Name, r.Answer, r.Err)
 	}
 	if f.cfg.DeadLetters != nil {
@@ -108,18 +105,5 @@ func deadLetterGroups(ctx context.Context, q api.FailureGroupQuery, eachLetter l
 		return !out.Partial
 	})
 	out.Items = all.largest()
-	return out, err
-}
-
-// groupsOfOldNode builds the failure groups of a node whose release has no failure index, by listing
-// that node's newest unresolved messages.
-func (f *Manager) groupsOfOldNode(ctx context.Context, q api.FailureGroupQuery, node string) (out api.FailureGroups, err error) {
-	found, err := f.log.ListLogged(ctx, api.MessageQuery{Node: node, Service: q.Service, Cause: q.Cause, Unresolved: true, Limit: maxBulkMessages})
-	all := groupsByCause{}
-	for _, m := range found.Items {
-		all.add(messagelog.GroupOf(m))
-		out.Total++
-	}
-	out.Items, out.Partial = all.largest(), found.Next != ""
 	return out, err
 }

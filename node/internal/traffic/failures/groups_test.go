@@ -1,10 +1,7 @@
 package failures
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"testing"
@@ -133,31 +130,29 @@ func TestGroupsOmitJobsWithAttemptsLeft(t *testing.T) {
 	r.expectGroups(t, "1 late")
 }
 
-func TestGroupsAndFiltersIncludeNodesOfEarlierReleases(t *testing.T) {
+func TestGroupsAndFiltersIncludeAllNodes(t *testing.T) {
 	t.Parallel()
-	nodes, snap := peertest.New(t, "old", "new"), snapshotOf(t, `{"slow":"1h"}`)
-	unserved := &peertest.Node{Name: nodes[0].Name, ID: nodes[0].ID, Nodes: nodes[0].Nodes, Mux: http.NewServeMux()}
-	old, current := newRig(t, unserved, t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
-	serveAsOldNode(t, nodes[0].Mux, unserved.Mux)
-	old.record(t, "a", failWith("no order 1"))
+	nodes, snap := peertest.New(t, "other", "asked"), snapshotOf(t, `{"slow":"1h"}`)
+	other, asked := newRig(t, nodes[0], t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
+	other.record(t, "a", failWith("no order 1"))
 	nested := func(e *trace.Exchange) { e.End(e.BeginService(0, time.Now(), "stock", "abc"), trace.Fault{}) }
-	old.record(t, "b", failWith("no stock"), nested)
-	current.record(t, "c", failWith("no order 2"))
-	current.expectGroups(t, "2 no order *", "1 no stock")
-	current.clock.add(time.Hour)
-	current.record(t, "d", nested)
-	current.expect(t, api.MessageQuery{Invoked: "stock"}, "d done done 1", "b failed failed 1")
+	other.record(t, "b", failWith("no stock"), nested)
+	asked.record(t, "c", failWith("no order 2"))
+	asked.expectGroups(t, "2 no order *", "1 no stock")
+	asked.clock.add(time.Hour)
+	asked.record(t, "d", nested)
+	asked.expect(t, api.MessageQuery{Invoked: "stock"}, "d done done 1", "b failed failed 1")
 
-	old.clock.add(2 * time.Hour)
-	current.clock.add(2 * time.Hour)
-	for i, r := range []*rig{old, current} {
+	other.clock.add(2 * time.Hour)
+	asked.clock.add(2 * time.Hour)
+	for i, r := range []*rig{other, asked} {
 		for _, name := range []string{"x", "y", "z"} {
 			r.record(t, fmt.Sprint("channel ", name, i), func(e *trace.Exchange) { e.Channel = name })
 			r.record(t, fmt.Sprint("job ", name, i), func(e *trace.Exchange) { e.Transport, e.Channel, e.Source = messagelog.TransportScheduler, "", name })
 		}
 	}
-	current.expect(t, api.MessageQuery{Job: "y"}, "job y1 done done 1", "job y0 done done 1")
-	current.expect(t, api.MessageQuery{Channel: "x,z,"}, "channel z1 done done 1", "channel x1 done done 1", "channel z0 done done 1", "channel x0 done done 1")
+	asked.expect(t, api.MessageQuery{Job: "y"}, "job y1 done done 1", "job y0 done done 1")
+	asked.expect(t, api.MessageQuery{Channel: "x,z,"}, "channel z1 done done 1", "channel x1 done done 1", "channel z0 done done 1", "channel x0 done done 1")
 }
 
 func TestGroupsOfManyMessages(t *testing.T) {
@@ -190,24 +185,6 @@ func TestGroupsOfManyMessages(t *testing.T) {
 	measure("counting", 100*time.Millisecond, func() bool {
 		counts, _ := r.log.Unresolved(t.Context())
 		return len(counts) == 1 && counts[0].Messages == n
-	})
-}
-
-// serveAsOldNode serves only lists and histories, and ignores the filters that later releases have added.
-func serveAsOldNode(t *testing.T, mux, current *http.ServeMux) {
-	mux.Handle("POST /messages/history", current)
-	mux.HandleFunc("POST /messages", func(w http.ResponseWriter, r *http.Request) {
-		var q map[string]json.RawMessage
-		err := json.NewDecoder(r.Body).Decode(&q)
-		for _, filter := range []string{"cause", "invoked", "job", "channels"} {
-			delete(q, filter)
-		}
-		text, _ := json.Marshal(q) // it was just decoded
-		if err != nil {
-			t.Error(err)
-		}
-		r.Body = io.NopCloser(bytes.NewReader(text))
-		current.ServeHTTP(w, r)
 	})
 }
 

@@ -36,7 +36,7 @@ type actionRequest struct {
 	Bulk         bool   `json:"bulk,omitempty"`          // a query has selected the message
 	SkipOutdated bool   `json:"skip_outdated,omitempty"` // set unless the operator overwrites newer values
 
-	Correction *correctionRequest `json:"correction,omitempty"` // only for correctPath
+	Correction *correctionRequest `json:"correction,omitempty"`
 	Replay     *resumable.Replay  `json:"replay,omitempty"`
 }
 
@@ -45,7 +45,7 @@ type resendResponse struct {
 	api.Resent
 	AlreadyResolved bool `json:"before"` // not resent: it was resolved and the request set SkipResolved
 
-	SkipsOutdated bool `json:"skips_outdated,omitempty"` // repeats the request's SkipOutdated, which an earlier release ignores
+	SkipsOutdated bool `json:"skips_outdated,omitempty"` // repeats the request's SkipOutdated, or the previous release would add a warning
 }
 
 // locate returns the holder of the message req.ID. If another attempt represents the message, it changes req to

@@ -268,15 +268,3 @@ func TestQueryRepeatsSuccessOnce(t *testing.T) {
 		t.Errorf("the service was called %d times, want once", r.callCount())
 	}
 }
-
-func TestOwnerWithoutTheRoute(t *testing.T) {
-	t.Parallel()
-	nodes := peertest.New(t, "new", "old")
-	r := newRig(t, nodes[0], t.TempDir(), snapshotOf(t, `{}`))
-	id := "1abc-" + strings.ToLower(nodes[1].ID[len(nodes[1].ID)-6:])
-	got := append(r.discarded(t, id), r.resend(t, api.Resend{IDs: []string{id}})...)
-	const want = "skipped old, which has the message, runs a release without this operation; upgrade it"
-	if !slices.Equal(got, []string{want, want}) {
-		t.Errorf("a discard and a resend: %q", got)
-	}
-}

@@ -17,9 +17,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// uncheckedWarning is returned if another node has ignored [actionRequest.SkipOutdated].
-const uncheckedWarning = "a node with an earlier release has resent it, so no outdated record was held back"
-
 // overwriteWarning is returned by a dry run if a resend would not hold back outdated records.
 const overwriteWarning = "later input has written records; a resend can overwrite newer values"
 

@@ -2,7 +2,6 @@ package failures
 
 import (
 	"context"
-	"strings"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
@@ -16,16 +15,9 @@ type owningNode struct {
 }
 
 func (h owningNode) resend(ctx context.Context, req actionRequest) (out resendResponse) {
-	path := resendPath
-	if req.Correction != nil {
-		path = correctPath
-	}
-	if err := h.log.AskOwner(ctx, h.node, path, req, &out); err != nil {
+	if err := h.log.AskOwner(ctx, h.node, resendPath, req, &out); err != nil {
 		out = resendResponse{}
 		out.skip(err)
-	}
-	if req.SkipOutdated && !out.SkipsOutdated && out.CID != "" {
-		out.Warning = strings.TrimPrefix(out.Warning+"; "+uncheckedWarning, "; ")
 	}
 	return out
 }

@@ -22,7 +22,7 @@ const (
 	actionRead    = "read"
 	actionDiscard = "discard"
 	actionResend  = "resend"
-	actionCorrect = "correct" // a resend with a correction, which an earlier release must not ignore
+	actionCorrect = "correct" // the previous release's action for a resend with a correction
 
 	sourcePath = "/messages/source"
 
@@ -122,13 +122,10 @@ func (f *Manager) send(ctx context.Context, r *resend, originalVersion bool, out
 	req := sourceRequest{
 		Action: actionResend, Channel: r.Channel, MessageID: r.Source, Transport: r.Transport, Service: r.call.Service,
 		Identity: r.Message.Identity, FailedCID: r.CID, CID: r.call.CID, Time: r.call.Message.Time,
-		Failed: r.Message.At, Code: r.Message.Code, SkipOutdated: r.skipOutdated,
+		Failed: r.Message.At, Code: r.Message.Code, SkipOutdated: r.skipOutdated, Correction: r.correction,
 	}
 	if originalVersion {
 		req.Version = r.Version
-	}
-	if r.correction != nil {
-		req.Action, req.Correction = actionCorrect, r.correction
 	}
 	var result sourceResult
 	if err := f.cfg.Nodes.Ask(ctx, *r.consumerNode, sourcePath, req, &result); err != nil {
@@ -139,9 +136,6 @@ func (f *Manager) send(ctx context.Context, r *resend, originalVersion bool, out
 	if result.Error == "" {
 		out.Service, out.Outcome, out.Status, out.Error = result.Resent.Service, result.Resent.Outcome, result.Resent.Status, result.Resent.Error
 		out.Outdated, out.MayBeOutdated, out.Held = result.Resent.Outdated, result.Resent.MayBeOutdated, result.Resent.Held
-	}
-	if result.Error == "" && r.skipOutdated && !result.SkipsOutdated {
-		r.warnings = append(r.warnings, uncheckedWarning)
 	}
 	return result.err()
 }

@@ -2,7 +2,6 @@ package floating
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"sync"
@@ -108,17 +107,15 @@ func callPeers[T any](ctx context.Context, f *Floating, path string) []peerResul
 
 // requestPromises asks all other nodes to let this node hold the address, and reports whether all consent. A
 // refused connection counts as consent: that node is not running, and after it starts, it waits one lease term
-// before it acquires the address. A 404 from an older release also counts as consent. A node that does not
-// respond counts as consenting only if ignoreUnresponsive is set.
+// before it acquires the address. A node that does not respond counts as consenting only if ignoreUnresponsive is set.
 func (f *Floating) requestPromises(ctx context.Context, ignoreUnresponsive bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, f.timing.leaseTTL/4)
 	defer cancel()
 	for _, r := range callPeers[promiseResponse](ctx, f, "/floating/leave") {
-		var older *peer.Refusal
 		switch {
 		case r.err == nil && !r.response.Granted:
 			return false
-		case r.err == nil, syserr.Is(r.err, syserr.ConnectionRefused), errors.As(r.err, &older) && older.Status == http.StatusNotFound:
+		case r.err == nil, syserr.Is(r.err, syserr.ConnectionRefused):
 		case !ignoreUnresponsive:
 			return false
 		}

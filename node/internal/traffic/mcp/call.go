@@ -26,7 +26,7 @@ type Caller struct {
 	Anonymous bool
 }
 
-// userID scopes request IDs. Earlier releases also stored it in runs.
+// userID scopes request IDs.
 func (c Caller) userID() string { return digest(c.Security, c.Issuer, c.Name) }
 
 // id identifies the owner of results and runs.
@@ -81,7 +81,7 @@ func (s *Server) call(ctx context.Context, r *Request, t *Tool, arguments []byte
 	}
 	c.Identity.ID, c.Identity.Channel, c.Identity.Repeatable = digest(r.Caller.userID(), t.Service, requestID), identityScope, true
 	c.Exchange.Track(trace.Key{Name: requestIDName, Value: requestID})
-	return s.cfg.callOnce(ctx, t, toolCall{call: c, arguments: r.Caller.qualify(fingerprint), earlierArguments: fingerprint})
+	return s.cfg.callOnce(ctx, t, toolCall{call: c, arguments: r.Caller.qualify(fingerprint)})
 }
 
 // split separates the service's input from the request ID. The input's values retain their text.

@@ -31,8 +31,6 @@ type toolCall struct {
 	call *service.Call
 	// arguments is a digest. An empty one matches all others.
 	arguments string
-	// earlierArguments is the digest that an earlier release has stored for the same arguments.
-	earlierArguments string
 	// idempotent means that it may start again after an attempt with an unknown outcome.
 	idempotent bool
 }
@@ -82,7 +80,7 @@ func (t toolCall) tryToBegin(ctx context.Context, store Outcomes) (_ *outcomes.C
 }
 
 func (t toolCall) hasArguments(stored string) bool {
-	return stored == "" || t.arguments == "" || stored == t.arguments || stored == t.earlierArguments
+	return stored == "" || t.arguments == "" || stored == t.arguments
 }
 
 // ClaimRules returns the rules for decisions about tool calls. checkOutput says how a result violates the output type of

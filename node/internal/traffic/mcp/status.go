@@ -37,9 +37,6 @@ func (s *Server) readRun(ctx context.Context, caller Caller, arguments []byte) o
 		return rejection(http.StatusBadRequest, service.CodeInvalid, "workflow and id are required, as the strings that the start of the run has returned")
 	}
 	run, err := s.cfg.Runs.ReadAgentRun(ctx, caller.id(), in.Workflow, in.ID)
-	if caller.Subject != "" && odb.KindOf(err) == odb.NotFound {
-		run, err = s.cfg.Runs.ReadAgentRun(ctx, caller.userID(), in.Workflow, in.ID) // an earlier release has started it
-	}
 	if err != nil && odb.KindOf(err) != odb.NotFound {
 		return unavailable(err)
 	}

@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"net"
-	"net/http"
 	"sync"
 	"time"
 	"unicode/utf8"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/member"
-	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
 
@@ -172,12 +170,8 @@ func (f *forwarder) send(ctx context.Context, to member.View, batch forwardedBat
 	return reply, nil
 }
 
-// wasNotReceived reports whether a request failed because there was no connection, or because the node's
-// release lacks the route.
+// wasNotReceived reports whether a request failed because there was no connection.
 func wasNotReceived(err error) bool {
-	if refusal, ok := errors.AsType[*peer.Refusal](err); ok {
-		return refusal.Status == http.StatusNotFound
-	}
 	failure, ok := errors.AsType[*net.OpError](err)
 	return ok && failure.Op == "dial"
 }

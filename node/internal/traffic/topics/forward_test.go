@@ -220,9 +220,8 @@ func TestWriterFails(t *testing.T) {
 		fail      func(writer *clusterNode)
 		notStored bool // the origin knows that
 	}{
-		"dead":          {func(w *clusterNode) { w.unreachable.Store(true) }, true},
-		"older release": {func(w *clusterNode) { w.onForward(http.NotFound) }, true},
-		"stopping":      {func(w *clusterNode) { _ = w.Close() }, true},
+		"dead":     {func(w *clusterNode) { w.unreachable.Store(true) }, true},
+		"stopping": {func(w *clusterNode) { _ = w.Close() }, true},
 		"without ODB": {func(w *clusterNode) {
 			w.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) { return nil, errAway })
 		}, true},

@@ -88,8 +88,7 @@ func (m *Manager) runningPeers() (peers []member.View) {
 	return peers
 }
 
-// heldPartitions is the response to a wake-up hint: how many partitions of each queue the node consumes. That of
-// an older release is empty.
+// heldPartitions is the response to a wake-up hint: how many partitions of each queue the node consumes.
 type heldPartitions map[string]int
 
 // wakeNotifier sends wake-up hints, which tell the other nodes which queues have new messages. At most one

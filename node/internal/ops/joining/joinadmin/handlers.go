@@ -34,7 +34,7 @@ type Handlers struct {
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
 		endpoint.Handle(joinapi.CommitToJoin, h.commitToJoin),
-		endpoint.Handle(joinapi.Join, h.join).Before(requirePauseSupport),
+		endpoint.Handle(joinapi.Join, h.join),
 		endpoint.Handle(joinapi.JoinAsWitness, h.joinAsWitness),
 		endpoint.Handle(joinapi.RemoveWitness, h.removeWitness),
 		endpoint.Handle(joinapi.ListJoinTokens, h.listJoinTokens),

@@ -165,11 +165,3 @@ func (h Handlers) decideJoin(c *endpoint.Call, req joinapi.DecideJoinInput) (wir
 	c.Audit("join "+string(state), "node", r.ID)
 	return wire.None{}, nil
 }
-
-// requirePauseSupport prevents a release that would ignore the pause from joining a paused cluster.
-func requirePauseSupport(c *endpoint.Call) error {
-	if c.Env.Running().Pause().Active() && c.Header.Get(api.HeaderSupportsPause) == "" {
-		return odb.Errorf(odb.Conflict, "add node", "", "the cluster is paused, which the joining host's release would ignore; install the cluster's release on that host")
-	}
-	return nil
-}

@@ -81,7 +81,7 @@ func markEdited(root fs.FS, source *api.ProjectSource, definitions, packages []s
 // placeSource decides on the source file, and on the definitions that a partial export removes
 // because they have another name now.
 func (w *writer) placeSource(exported *api.ProjectSource) error {
-	if exported == nil { // an older release
+	if exported == nil {
 		return nil
 	}
 	w.partial = exported.Partial

@@ -2,7 +2,6 @@ package shared_test
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"os"
 	"slices"
@@ -11,7 +10,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/storage/kv/remote"
 )
 
@@ -224,32 +222,4 @@ func TestOnlyMemberLosesLog(t *testing.T) {
 	first.awaitProblem(t, others[0])
 	others[0].start(t)
 	first.expect(t, "k", "1")
-}
-
-// A member of an earlier release deactivates acknowledgements, and gets the reply that it expects.
-func TestEarlierRelease(t *testing.T) {
-	t.Parallel()
-	all := nodes(t, generousLag, "n1", "n2")
-	first, others := holder(t, all...)
-	old := others[0]
-	old.stop()
-	ask := func(command ...string) any {
-		dialer := tls.Dialer{Config: old.Trust.ClientTLS(first.ID, cluster.RedisProtocol)}
-		conn, err := dialer.DialContext(t.Context(), "tcp", first.Address)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Close()
-		reply, _ := remote.RoundTrip(t.Context(), conn, command...) //nolint:errcheck // the callers poll
-		return reply
-	}
-	testkit.Eventually(t, "the position has three numbers", func() bool {
-		numbers, _ := ask("SIGNALBOX.POSITION").([]any)
-		return len(numbers) == 3
-	})
-	testkit.Eventually(t, "no set is recorded", func() bool {
-		return ask("SIGNALBOX.COPY", "0") == "COPY" && len(first.Recorded(t.Context())) == 0
-	})
-	old.start(t)
-	holder(t, all...)
 }

@@ -30,7 +30,6 @@ type replicaStatus struct {
 	embedded.Position
 	isPrimary        bool
 	syncedSinceStart bool // it has been the primary or a follower at some time since it started
-	legacy           bool // its version ignores the in-sync set
 }
 
 // election holds the inputs from which a node decides whether to acquire the free lease and become
@@ -82,8 +81,8 @@ func (e election) decide() (takeOver bool, awaited []string) {
 	member := slices.Contains(e.Members, e.self.Node.ID)
 	members := slices.DeleteFunc(slices.Clone(e.others), func(r peer.Reply[replicaStatus]) bool { return !slices.Contains(e.Members, r.Node.ID) })
 	switch {
-	case !member && len(members) == 0, slices.ContainsFunc(e.others, func(r peer.Reply[replicaStatus]) bool { return r.Answer.legacy }):
-		return e.decideAmong(e.others, false) // there is no set, its members were removed, or a node ignores it
+	case !member && len(members) == 0:
+		return e.decideAmong(e.others, false) // there is no set, or its members were removed
 	case (!member || hasLostLog(e.self)) && !slices.ContainsFunc(members, func(r peer.Reply[replicaStatus]) bool { return !hasLostLog(r) }):
 		return e.decideAfterDataLoss()
 	case member:
@@ -165,24 +164,18 @@ func (s *Shared) fetchStatus(ctx context.Context, v member.View) (p replicaStatu
 		return p, err
 	}
 	numbers, _ := reply.([]any)
-	if len(numbers) < 3 {
+	if len(numbers) < 4 {
 		return p, errors.New("it did not report its replication position")
 	}
 	p.Term, _ = numbers[0].(int64)
 	p.Number, _ = numbers[1].(int64)
-	p.isPrimary, p.legacy = numbers[2] == int64(1), len(numbers) == 3
-	p.syncedSinceStart = p.legacy || numbers[3] == int64(1)
+	p.isPrimary, p.syncedSinceStart = numbers[2] == int64(1), numbers[3] == int64(1)
 	return p, nil
 }
 
-// statusReply builds the reply to another node's [Shared.fetchStatus] request: the term, the sequence number
-// and whether this node is the primary. It appends syncedSinceStart only if the request has inSyncFlag, because
-// earlier versions accept exactly three values.
-func (s *Shared) statusReply(command []string) []any {
+// statusReply builds the reply to another node's [Shared.fetchStatus] request: the term, the sequence number,
+// whether this node is the primary, and syncedSinceStart.
+func (s *Shared) statusReply() []any {
 	p, flag := s.cfg.Data.Position(), map[bool]int64{true: 1}
-	reply := []any{p.Term, p.Number, flag[s.IsPrimary()]}
-	if slices.Contains(command, inSyncFlag) {
-		reply = append(reply, flag[s.syncedSinceStart.Load()])
-	}
-	return reply
+	return []any{p.Term, p.Number, flag[s.IsPrimary()], flag[s.syncedSinceStart.Load()]}
 }

@@ -22,7 +22,6 @@ func TestElection(t *testing.T) {
 	at := func(term, number int64, syncedSinceStart bool) replicaStatus {
 		return replicaStatus{Position: embedded.Position{Term: term, Number: number}, syncedSinceStart: syncedSinceStart}
 	}
-	old := replicaStatus{Position: embedded.Position{Term: 5, Number: 9}, syncedSinceStart: true, legacy: true}
 	for name, c := range map[string]struct {
 		set      string
 		b, a     replicaStatus
@@ -49,8 +48,7 @@ func TestElection(t *testing.T) {
 		"damaged member has less":         {set: "a", b: at(5, 8, false), a: at(0, 3, false), take: true},
 		"damaged member has more":         {set: "a", b: at(5, 8, false), a: at(0, 9, false), free: time.Hour},
 		"members were removed":            {set: "x y", b: at(4, 9, false), a: at(4, 8, false), take: true},
-		"earlier release ignores the set": {set: "a", b: at(6, 10, true), a: old, take: true},
-		"upgraded file may have gaps":     {b: at(5, 9, false), a: old},
+		"upgraded file may have gaps":     {b: at(5, 9, false), a: at(5, 9, true)},
 		"just joined, founder is down":    {state: cluster.Down, free: time.Hour, waitsFor: "a"},
 		"new cluster":                     {take: true},
 	} {
@@ -89,7 +87,7 @@ func TestRecordIsFenced(t *testing.T) {
 		return &inSyncSet{s: New(Config{Leases: db, Nodes: nodes, Log: log}), term: l.Term}
 	}
 	a := takeOver("a")
-	if err := a.write(ctx, true, []string{"b", "c"}); err != nil {
+	if err := a.write(ctx, []string{"b", "c"}); err != nil {
 		t.Fatal(err)
 	}
 	b := takeOver("b")
@@ -100,7 +98,7 @@ func TestRecordIsFenced(t *testing.T) {
 	if _, err := b.s.startInSyncSet(ctx, b.term); err != nil {
 		t.Fatal(err)
 	}
-	if err := a.write(ctx, true, nil); err == nil || len(a.followers) != 2 {
+	if err := a.write(ctx, nil); err == nil || len(a.followers) != 2 {
 		t.Errorf("the former holder shrank its set to %v: %v", a.followers, err)
 	}
 	for _, later := range []int64{0, 1, 3 * inSyncEntryCount} { // terms in which nothing was recorded

@@ -26,7 +26,7 @@ const (
 
 // inSyncRecord is the in-sync set as stored in the ODB: the nodes that have every confirmed write.
 //
-// The record is stored in an ODB metadata entry ([odb.Mark]). Older releases cannot fence them,
+// The record is stored in an ODB metadata entry ([odb.Mark]), which has no fence of its own,
 // so the record is fenced as follows. Each lease term writes its own entry, and the record with the
 // highest term is the valid one. The primary relies on a change only after it has verified that the
 // lease is still in its term, and a successor reads the record after it has acquired the lease. A write
@@ -92,19 +92,15 @@ func (s *Shared) startInSyncSet(ctx context.Context, term int64) (*inSyncSet, er
 	} else {
 		s.log.WarnContext(ctx, "this node takes over the embedded Redis although it was not in sync; recent writes may be lost", "in_sync", last.Members)
 	}
-	return set, set.write(ctx, true, followers)
+	return set, set.write(ctx, followers)
 }
 
-// write replaces the in-sync record in the ODB with this node and followers, or with an empty set if
-// active is false. It ignores the cancellation of ctx, because an interrupted write would have an
-// unknown outcome.
-func (set *inSyncSet) write(ctx context.Context, active bool, followers []string) error {
+// write replaces the in-sync record in the ODB with this node and followers. It ignores the
+// cancellation of ctx, because an interrupted write would have an unknown outcome.
+func (set *inSyncSet) write(ctx context.Context, followers []string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), odbTimeout)
 	defer cancel()
-	r := inSyncRecord{Term: set.term}
-	if active {
-		r.Members = append([]string{set.s.id()}, followers...)
-	}
+	r := inSyncRecord{Term: set.term, Members: append([]string{set.s.id()}, followers...)}
 	err := inSyncEntry(set.term).Save(ctx, set.s.cfg.Leases, r)
 	var current odb.Lease
 	if err == nil {
@@ -117,7 +113,7 @@ func (set *inSyncSet) write(ctx context.Context, active bool, followers []string
 		set.failed = true
 		return fmt.Errorf("record the in-sync set: %w", err)
 	}
-	set.active, set.followers = active, followers
+	set.active, set.followers = true, followers
 	set.s.log.InfoContext(ctx, "in-sync set of the embedded Redis recorded", "term", set.term, "members", r.Members)
 	return nil
 }
@@ -167,20 +163,16 @@ func (set *inSyncSet) hasSuccessor() bool {
 // and a removed member stays required until its removal is stored.
 func (set *inSyncSet) adjust(ctx context.Context, candidates []string) error {
 	data := set.s.cfg.Data
-	active := set.s.inSyncSupported(set.active)
-	var current []string
-	if active {
-		candidates = candidates[:min(len(candidates), maxFollowers)]
-		data.SetRequiredNodes(union(set.followers, candidates))
-		waitCtx, cancel := context.WithTimeout(ctx, set.s.maxLag)
-		current = data.WaitForAcks(waitCtx, candidates)
-		cancel()
-	}
-	if ctx.Err() == nil && (active != set.active || !slices.Equal(current, set.followers)) {
+	candidates = candidates[:min(len(candidates), maxFollowers)]
+	data.SetRequiredNodes(union(set.followers, candidates))
+	waitCtx, cancel := context.WithTimeout(ctx, set.s.maxLag)
+	current := data.WaitForAcks(waitCtx, candidates)
+	cancel()
+	if ctx.Err() == nil && (!set.active || !slices.Equal(current, set.followers)) {
 		if err := set.checkBeforeRemoval(ctx, current); err != nil {
 			return err
 		}
-		if err := set.write(ctx, active, current); err != nil {
+		if err := set.write(ctx, current); err != nil {
 			return err
 		}
 	}
@@ -211,22 +203,9 @@ func (set *inSyncSet) addCaughtUpFollowers(ctx context.Context) {
 	if !set.active || set.failed || len(all) == len(set.followers) || len(all) > maxFollowers {
 		return
 	}
-	if err := set.write(ctx, true, all); err != nil {
+	if err := set.write(ctx, all); err != nil {
 		set.s.log.WarnContext(ctx, "followers that have just caught up cannot take over the embedded Redis", "error", err)
 	}
-}
-
-// inSyncSupported reports whether every node runs a version that supports the in-sync set. The version of a
-// node is unknown until it connects to this node. Such a node is assumed to support the set only if
-// alreadyActive is true, which means that the set is already in use.
-func (s *Shared) inSyncSupported(alreadyActive bool) bool {
-	for _, v := range s.cfg.Nodes.Views() {
-		value, known := s.supportsInSync.Load(v.ID)
-		if supportsInSync, _ := value.(bool); !v.Local && !supportsInSync && (known || !alreadyActive) {
-			return false
-		}
-	}
-	return true
 }
 
 // id returns the ID of this node.

@@ -71,7 +71,6 @@ func (s *Shared) promote(ctx context.Context, heldLease *lease.Held, followers [
 	defer s.mu.Unlock()
 	s.heldLease = heldLease
 	if !s.isPrimary {
-		s.supportsInSync.Clear()
 		s.isPrimary, s.since = true, time.Now()
 		s.primaryCtx, s.cancelPrimary = context.WithCancel(context.Background())
 	}

@@ -25,8 +25,7 @@ const (
 	cmdReplicate = "SIGNALBOX.COPY"
 	// replicateAccepted is the primary's reply to cmdReplicate, after which the snapshot follows.
 	replicateAccepted = "+COPY\r\n"
-	// inSyncFlag is appended to cmdPosition and cmdReplicate by versions that support the in-sync set.
-	// Earlier versions ignore it.
+	// inSyncFlag is appended to cmdPosition and cmdReplicate. The previous release requires it.
 	inSyncFlag = "INSYNC"
 )
 
@@ -66,7 +65,7 @@ func (s *Shared) serve(conn *tls.Conn) {
 			checked = time.Now()
 		}
 		if command := batch[0]; command[0] == cmdReplicate {
-			s.serveFollower(embedded.Replica{Node: id, Memory: memoryLimit(command), Conn: conn}, slices.Contains(command, inSyncFlag))
+			s.serveFollower(embedded.Replica{Node: id, Memory: memoryLimit(command), Conn: conn})
 			return
 		}
 		replies, err := s.handleBatch(batch)
@@ -104,7 +103,7 @@ func readBatch(from *bufio.Reader) (batch [][]string, err error) {
 func (s *Shared) handleBatch(batch [][]string) ([]any, error) {
 	switch name := batch[0][0]; {
 	case name == cmdPosition && len(batch) == 1:
-		return []any{s.statusReply(batch[0])}, nil
+		return []any{s.statusReply()}, nil
 	case !s.IsPrimary():
 	case name == "PING" && len(batch) == 1:
 		return []any{"PONG"}, nil
@@ -126,7 +125,7 @@ func (s *Shared) IsPrimary() bool {
 }
 
 // serveFollower streams the data to a follower until its connection closes.
-func (s *Shared) serveFollower(follower embedded.Replica, supportsInSync bool) {
+func (s *Shared) serveFollower(follower embedded.Replica) {
 	s.mu.RLock()
 	isPrimary, primaryCtx := s.isPrimary, s.primaryCtx
 	s.mu.RUnlock()
@@ -134,7 +133,6 @@ func (s *Shared) serveFollower(follower embedded.Replica, supportsInSync bool) {
 		_, _ = follower.Conn.Write(appendReply(nil, notPrimaryReply))
 		return
 	}
-	s.supportsInSync.Store(follower.Node, supportsInSync)
 	defer context.AfterFunc(primaryCtx, func() { _ = follower.Conn.Close() })() // acknowledgements must not outlive this promotion
 	if _, err := follower.Conn.Write([]byte(replicateAccepted)); err != nil {
 		return

@@ -60,7 +60,6 @@ type Shared struct {
 	heldLease *lease.Held // the last lease; nil on a single node
 
 	pending          sync.WaitGroup           // calls that have run and may wait for acknowledgements
-	supportsInSync   sync.Map                 // node ID to bool: whether that follower's version supports the in-sync set
 	syncedSinceStart atomic.Bool              // it has been the primary or a follower since it started
 	electionRecord   inSyncRecord             // the record that the last election was based on
 	awaited          atomic.Pointer[[]string] // the nodes that the last election had to wait for
