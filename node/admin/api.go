@@ -5,12 +5,14 @@ import (
 	"net/http"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
 	"github.com/go-chi/chi/v5"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/release"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
@@ -67,6 +69,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	h := w.Header()
 	h.Set("X-Correlation-ID", cid)
+	h.Set(release.Header, strconv.Itoa(int(release.Current)))
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'; sandbox")

@@ -77,7 +77,7 @@ func (c *Client) raw(ctx context.Context, req request) (http.Header, []byte, err
 	case len(raw) > MaxAnswer:
 		return nil, nil, fmt.Errorf("read response to %s %s: exceeds %d MiB", req.method, req.path, MaxAnswer>>20)
 	case resp.StatusCode < 200 || resp.StatusCode > 299:
-		return nil, nil, readProblem(resp, raw)
+		return nil, nil, c.rejection(ctx, req, resp, raw)
 	}
 	return resp.Header, raw, nil
 }

@@ -13,6 +13,9 @@ import (
 // Level numbers the releases from 1. Zero means that the release is not known.
 type Level int
 
+// Header has the level of the responding node, in every response of the admin API.
+const Header = "X-Signalbox-Level"
+
 // versions has the version of each level, starting with level 1. A new release adds its own.
 var versions = [...]string{
 	"0.0.0+523.gecc4c95",

@@ -67,6 +67,9 @@ func ExitCode(err error) int {
 	if f, ok := errors.AsType[*Failure](err); ok {
 		return f.Code
 	}
+	if _, ok := errors.AsType[*client.NotUpgraded](err); ok {
+		return ExitFailed
+	}
 	if p, ok := errors.AsType[*client.Problem](err); ok {
 		return problemCode(p)
 	}
@@ -113,6 +116,9 @@ func problemCode(p *client.Problem) int {
 func advice(err error) string {
 	if f, ok := errors.AsType[*Failure](err); ok && f.try != "" {
 		return f.try
+	}
+	if _, ok := errors.AsType[*client.NotUpgraded](err); ok {
+		return "run the command on an upgraded node, or upgrade this one; signalbox nodes lists the versions"
 	}
 	if p, ok := errors.AsType[*client.Problem](err); ok {
 		return problemAdvice(p)

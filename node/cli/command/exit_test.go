@@ -23,6 +23,7 @@ func TestExitCodes(t *testing.T) {
 		"usage":                     {Usagef("x"), 2},
 		"wrapped usage":             {fmt.Errorf("y: %w", Usagef("x")), 2},
 		"not found":                 {&client.Problem{Status: 404, Code: client.CodeNotFound}, 3},
+		"operation not found":       {&client.NotUpgraded{Problem: &client.Problem{Status: 404, Code: client.CodeNotFound}}, 1},
 		"service not found":         {&client.Problem{Status: 404, Code: "service_not_found"}, 3},
 		"a service's own 404":       {&client.Problem{Status: 404, Code: "order.unknown"}, 1},
 		"conflict":                  {&client.Problem{Status: 409, Code: client.CodeConflict}, 4},
@@ -73,6 +74,11 @@ func TestReport(t *testing.T) {
 		"no token": {
 			fmt.Errorf("get status: %w", &client.Problem{Status: 401, Code: client.CodeUnauthorized, Detail: "no token"}),
 			"error: get status: no token\ntry: pass a valid token in SIGNALBOX_TOKEN or --token, or use --dir DIR on the node's host\n",
+		},
+		"not upgraded": {
+			&client.NotUpgraded{Host: "n3:8183", Problem: &client.Problem{Status: 404, Code: client.CodeNotFound, Detail: "unknown path"}},
+			"error: the node at n3:8183 is not upgraded yet, and its release does not have this operation\n" +
+				"try: run the command on an upgraded node, or upgrade this one; signalbox nodes lists the versions\n",
 		},
 		"too many": {
 			&client.Problem{Status: 429, Code: client.CodeTooMany, Detail: "too many", RetryAfter: 5 * time.Second},
