@@ -24,8 +24,8 @@ changes. --check tells you whether that is the case.
 The channel or job is written to definitions.yaml in the folder or, for a
 package in a project's packages folder, to the project's definitions folder.
 
-If a file to replace was edited manually, or the package is from the mapper of
-an earlier release, the command shows the difference, writes nothing and exits
+If a file to replace was edited manually, or the package has a file
+signalbox.mapping.json, the command shows the difference, writes nothing and exits
 with code 4. Add --force to accept the difference.`
 
 func newGenerate(a *app) *cobra.Command {

@@ -754,7 +754,7 @@
   codes:
     - code: workflow.unavailable
       status: [503]
-      meaning: The ODB is unavailable or nearly full, too many runs wait for a node, or a member has an older release. Repeat the call with the same ID.
+      meaning: The ODB is unavailable or nearly full, or too many runs wait for a node. Repeat the call with the same ID.
     - code: workflow.not_found
       status: [503]
       meaning: The run has not started yet, or retention has deleted it.
